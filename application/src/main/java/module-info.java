@@ -13,6 +13,7 @@ module io.raftkv.application {
   exports io.raftkv.application.port;
   exports io.raftkv.application.problem;
   exports io.raftkv.application.trace;
+  exports io.raftkv.application.visit;
 
   // Shared by some APIs only.
   exports io.raftkv.application.duration to

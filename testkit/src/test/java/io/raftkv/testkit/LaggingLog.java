@@ -60,7 +60,8 @@ final class LaggingLog implements ReplicatedLog {
     isStarted = true;
   }
 
-  private synchronized void catchUp() {
+  /** Applies what is in the log by now, unless the start has not ended. */
+  synchronized void catchUp() {
     if (isStarted) {
       var _ = applyUpTo(disk.size());
     }
@@ -84,8 +85,11 @@ final class LaggingLog implements ReplicatedLog {
 
   @Override
   public synchronized CompletableFuture<AppendReply> append(CommandBatch batch) {
-    disk.add(batch);
-    int index = disk.size();
+    int index;
+    synchronized (disk) { // other nodes may have the same log
+      disk.add(batch);
+      index = disk.size();
+    }
     return CompletableFuture.completedFuture(new AppendReply.Applied(index, applyUpTo(index)));
   }
 

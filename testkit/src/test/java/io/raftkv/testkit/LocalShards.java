@@ -8,7 +8,11 @@ import io.raftkv.application.service.CommitOptions;
 import io.raftkv.application.service.LeaseClock;
 import io.raftkv.application.service.StandaloneCluster;
 import io.raftkv.application.service.StandaloneReplication;
+import io.raftkv.application.shard.DistantGroups;
+import io.raftkv.application.shard.HostedWatches;
+import io.raftkv.application.shard.Reception;
 import io.raftkv.application.shard.ShardGroups;
+import io.raftkv.application.visit.Neighbours;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.key.Key;
@@ -33,12 +37,30 @@ import org.jspecify.annotations.Nullable;
 final class LocalShards implements ShardGroups, AutoCloseable {
   private static final long FIRST = 0;
 
+  private final DistantGroups distant;
+  private final Reception reception;
+  private final Map<Long, LaggingLog> logs = new ConcurrentHashMap<>();
+  private final boolean hasShards;
   private final Map<Long, Group> groups = new ConcurrentHashMap<>();
-  private final Map<Long, List<CommandBatch>> disks = new ConcurrentHashMap<>();
+  private final Map<Long, List<CommandBatch>> disks;
   private final ScheduledExecutorService watching = thread("test-watches");
   private final ScheduledExecutorService ticks = thread("test-ticks");
 
+  /** Creates a node that has all shards. */
   LocalShards() {
+    this("n1", new ConcurrentHashMap<>(), Neighbours.NONE);
+  }
+
+  /** Creates a node that shares only the first group with the other one, and asks it for shards. */
+  LocalShards(LocalShards other) {
+    this("n2", other.disks, (_, visit, _) -> other.reception.answer(visit));
+  }
+
+  private LocalShards(String nodeId, Map<Long, List<CommandBatch>> disks, Neighbours neighbours) {
+    this.disks = disks;
+    this.distant = new DistantGroups(this, nodeId, neighbours);
+    this.reception = new Reception(this, new HostedWatches(this, watching));
+    this.hasShards = neighbours == Neighbours.NONE;
     groups.put(FIRST, open(FIRST, LaggingLog.UP_TO_DATE));
     var _ = ticks.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.MILLISECONDS);
     long period = LeaseClock.PERIOD.toMillis();
@@ -57,6 +79,10 @@ final class LocalShards implements ShardGroups, AutoCloseable {
 
   /** Opens the groups of new shards, and forgets those that have ended. */
   private void look() {
+    logs.values().forEach(LaggingLog::catchUp);
+    if (!hasShards) {
+      return;
+    }
     var shards = first().stateMachine().territory().shards();
     shards.forEach(
         shard -> groups.computeIfAbsent(shard.id(), id -> open(id, LaggingLog.UP_TO_DATE)));
@@ -80,6 +106,7 @@ final class LocalShards implements ShardGroups, AutoCloseable {
   private Group open(long id, int entries) {
     LaggingLog log =
         new LaggingLog(disks.computeIfAbsent(id, _ -> new CopyOnWriteArrayList<>()), entries);
+    logs.put(id, log);
     Group group =
         new Group(
             new GroupOptions(
@@ -116,6 +143,11 @@ final class LocalShards implements ShardGroups, AutoCloseable {
   @Override
   public @Nullable Group of(long shardId) {
     return groups.get(shardId);
+  }
+
+  @Override
+  public DistantGroups distant() {
+    return distant;
   }
 
   @Override

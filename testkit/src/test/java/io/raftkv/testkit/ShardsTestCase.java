@@ -34,12 +34,29 @@ abstract class ShardsTestCase {
   private static final KeyRange MOVED = KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8));
 
   final LocalShards groups = new LocalShards();
-  private final ShardedStores stores = new ShardedStores(groups);
+  final LocalShards asked; // the node that clients use
+  private final ShardedStores stores;
   final Queue<String> logged = new ConcurrentLinkedQueue<>();
   final ShardMover mover = new ShardMover(groups, Duration.ofMillis(100), logged::add);
 
+  /** Creates a case in which clients use a node that has all shards. */
+  ShardsTestCase() {
+    this(false);
+  }
+
+  /**
+   * Creates a case.
+   *
+   * @param isDistant whether clients use a node that must ask another one about shards
+   */
+  ShardsTestCase(boolean isDistant) {
+    asked = isDistant ? new LocalShards(groups) : groups;
+    stores = new ShardedStores(asked);
+  }
+
   @AfterEach
   void close() {
+    asked.close();
     groups.close();
   }
 
@@ -76,7 +93,8 @@ abstract class ShardsTestCase {
 
   long split() throws InterruptedException {
     long id =
-        assertInstanceOf(Outcome.ShardStepDone.class, step(new ShardStep.Add(MOVED, Map.of())))
+        assertInstanceOf(
+                Outcome.ShardStepDone.class, step(new ShardStep.Add(MOVED, Map.of("n1", "host:1"))))
             .number();
     await("the group is open", () -> groups.of(id) != null);
     while (mover.shards().getLast().stage() != Shard.Stage.SERVING) {

@@ -31,6 +31,7 @@ final class PeerAnswers implements PeerHandler {
   private final Admission admission;
   private final SnapshotStore snapshots;
   private final VoteLimit limit;
+  private final Visits visits;
   private final RaftThreads threads;
 
   PeerAnswers(
@@ -45,6 +46,7 @@ final class PeerAnswers implements PeerHandler {
       Admission admission,
       SnapshotStore snapshots,
       VoteLimit limit,
+      Visits visits,
       RaftThreads threads) {
     this.identity = identity;
     this.serving = serving;
@@ -57,6 +59,7 @@ final class PeerAnswers implements PeerHandler {
     this.admission = admission;
     this.snapshots = snapshots;
     this.limit = limit;
+    this.visits = visits;
     this.threads = threads;
   }
 
@@ -95,6 +98,7 @@ final class PeerAnswers implements PeerHandler {
       }
       case PeerMessage.AskLeases(UUID clusterId, var asked) ->
           isOurCluster(clusterId) ? leases.answer(asked) : completed(new PeerMessage.NotLeader());
+      case PeerMessage.Visit(PeerMessage.Bytes visit) -> visits.answer(visit);
       default -> completed(new PeerMessage.Refused(Refusal.NO_LEADER)); // not a question
     };
   }

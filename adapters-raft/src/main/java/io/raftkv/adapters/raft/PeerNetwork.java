@@ -26,6 +26,7 @@ public final class PeerNetwork implements AutoCloseable {
   private final PeerGroups groups = new PeerGroups();
   private final PeerConnections connections;
   private final PeerEndpoint endpoint;
+  private final Visits visits;
   private final Supplier<@Nullable NodeCondition> condition;
   private volatile ClientAddresses clients = ClientAddresses.NONE;
 
@@ -41,6 +42,7 @@ public final class PeerNetwork implements AutoCloseable {
     PeerTls tls = options.tls();
     PeerSecurity security = tls == null ? null : new PeerSecurity(tls.keys(), tls.trust());
     connections = new PeerConnections(security, threads);
+    visits = new Visits(connections);
     endpoint = new PeerEndpoint(groups, security, threads);
   }
 
@@ -81,6 +83,11 @@ public final class PeerNetwork implements AutoCloseable {
 
   PeerConnections connections() {
     return connections;
+  }
+
+  /** Returns the way to the shards that only other nodes have. */
+  public Visits visits() {
+    return visits;
   }
 
   /** Opens the port, unless it is open. */

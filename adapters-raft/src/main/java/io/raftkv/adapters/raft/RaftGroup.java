@@ -217,6 +217,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
                 new Admission(identity, joining, current, keeper),
                 snapshots,
                 limit,
+                network.visits(),
                 threads));
   }
 

@@ -63,6 +63,7 @@ public interface Shards {
    * @param sinceMillis when the stage began, in milliseconds since the epoch
    * @param memoryBytes what the keys take in memory
    * @param leader the node that leads the group; null while none is known
+   * @param nodes the nodes that have the keys, or are to have them, in ascending order
    */
   record View(
       long id,
@@ -72,7 +73,13 @@ public interface Shards {
       long keys,
       long memoryBytes,
       long revision,
-      @Nullable String leader) {}
+      @Nullable String leader,
+      List<String> nodes) {
+    /** Keeps its own copy of the list. */
+    public View {
+      nodes = List.copyOf(nodes);
+    }
+  }
 
   /** The reply to a change of the shards. */
   sealed interface Reply {

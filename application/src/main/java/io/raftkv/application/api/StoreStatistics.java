@@ -19,6 +19,21 @@ public record StoreStatistics(
     long appliedIndex,
     String stateHash,
     Cache cache) {
+  /** Returns the same statistics of a store with this many more keys. */
+  public StoreStatistics withMoreKeys(long keys) {
+    return new StoreStatistics(
+        gets,
+        puts,
+        deletes,
+        keyCount + keys,
+        memoryBytes,
+        quotaBytes,
+        revision,
+        appliedIndex,
+        stateHash,
+        cache);
+  }
+
   /** The counters of the point-read cache, all 0 while the cache is disabled. */
   public record Cache(long hits, long misses, long size, long evictions) {
     /** Returns the percentage of lookups that were hits, or 0 before the first lookup. */

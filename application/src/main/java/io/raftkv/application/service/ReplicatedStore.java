@@ -22,6 +22,7 @@ import io.raftkv.application.port.LeaseTimes;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.application.visit.Sender;
 import io.raftkv.domain.access.Authority;
 import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
@@ -154,11 +155,14 @@ public final class ReplicatedStore implements KeyValueStore {
    * Returns a view of the store for one caller. Its writes carry the caller's authority and trace.
    */
   public ReplicatedStore forCaller(Caller caller) {
-    Authority theirs = caller instanceof Caller.Known known ? known.authority() : null;
-    RequestTrace sent = caller.origin().trace();
-    return theirs == null && !sent.isFromClient()
+    return forSender(Sender.of(caller));
+  }
+
+  /** Works as {@link #forCaller}. */
+  public ReplicatedStore forSender(Sender sender) {
+    return sender.authority() == null && !sender.trace().isFromClient()
         ? base
-        : new ReplicatedStore(base, theirs, sent, false);
+        : new ReplicatedStore(base, sender.authority(), sender.trace(), false);
   }
 
   /** Returns a view that answers only the writes that this node has applied before. */

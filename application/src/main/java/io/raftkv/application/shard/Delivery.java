@@ -1,11 +1,10 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.Place.Outcomes;
+import io.raftkv.application.visit.Sender;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.shard.Shard;
@@ -28,21 +27,12 @@ final class Delivery<T> {
   private static final WriteReply MOVED = new WriteReply.Refused(Refusal.MOVED);
 
   private final ShardGroups groups;
-  private final Caller caller;
+  private final Sender sender;
   private final Key key;
   private final @Nullable RequestId id;
   private final List<Long> leases;
   private final Function<KeyValueStore, CompletableFuture<T>> write;
   private final Outcomes<T> outcomes;
-
-  /** Translates between a reply and the reason why a write was not done. */
-  interface Outcomes<T> {
-    /** Returns the reply to a write that failed like this. */
-    T failed(WriteReply why);
-
-    /** Returns why the write failed; null if it did not. */
-    @Nullable WriteReply failure(T reply);
-  }
 
   /**
    * Creates a delivery.
@@ -52,14 +42,14 @@ final class Delivery<T> {
    */
   Delivery(
       ShardGroups groups,
-      Caller caller,
+      Sender sender,
       Key key,
       @Nullable RequestId id,
       List<Long> leases,
       Function<KeyValueStore, CompletableFuture<T>> write,
       Outcomes<T> outcomes) {
     this.groups = groups;
-    this.caller = caller;
+    this.sender = sender;
     this.key = key;
     this.id = id;
     this.leases = leases;
@@ -71,7 +61,7 @@ final class Delivery<T> {
     return new Search<>(
             groups.waiting(),
             this::now,
-            group -> earlier().isEmpty() ? writeAt(group) : ask(all(), null),
+            place -> earlier().isEmpty() ? writeAt(place) : ask(all(), null),
             reply -> isElsewhere(outcomes.failure(reply)),
             outcomes.failed(MOVED),
             groups.first().commit().deadline())
@@ -87,20 +77,19 @@ final class Delivery<T> {
     return Part.shardOf(key, Part.live(groups));
   }
 
-  private List<Group> now() {
-    return Part.groups(shard(), groups);
+  private List<Place> now() {
+    return Part.places(shard(), groups);
   }
 
-  /** Returns the groups that may remember this very write although they do not serve the key. */
-  private List<Group> earlier() {
-    List<Group> earlier = new ArrayList<>();
+  /** Returns the places that may remember this very write although they do not serve the key. */
+  private List<Place> earlier() {
+    List<Place> earlier = new ArrayList<>();
     if (id == null) {
       return earlier;
     }
     for (Shard shard : groups.first().stateMachine().territory().shards()) {
-      Group group = groups.of(shard.id());
-      if (!shard.isLive() && shard.range().contains(key) && group != null) {
-        earlier.add(group);
+      if (!shard.isLive() && shard.range().contains(key)) {
+        earlier.add(Part.own(shard, groups));
       }
     }
     Shard shard = shard();
@@ -108,14 +97,18 @@ final class Delivery<T> {
     if (shard != null
         && (shard.stage() != Shard.Stage.SERVING
             || now - shard.sinceMillis() < RequestLimits.STANDARD.idleMillis())) {
-      earlier.add(groups.first());
+      earlier.add(LocalPlace.first(groups));
     }
     return earlier;
   }
 
-  private List<Group> all() {
-    List<Group> all = earlier();
-    now().stream().filter(group -> !all.contains(group)).forEach(all::add);
+  private List<Place> all() {
+    List<Place> all = earlier();
+    for (Place place : now()) {
+      if (all.stream().noneMatch(other -> other.id() == place.id())) {
+        all.add(place);
+      }
+    }
     return all;
   }
 
@@ -123,29 +116,28 @@ final class Delivery<T> {
    * Asks each group whether it serves the key, or else whether it remembers the write. Only then is
    * the write sent: what a group has not applied before it gave the key away, it never will.
    *
-   * @param holder the group that serves the key; null if none of those that were asked does
+   * @param holder the place that serves the key; null if none of those that were asked does
    */
-  private CompletableFuture<T> ask(List<Group> left, @Nullable Group holder) {
+  private CompletableFuture<T> ask(List<Place> left, @Nullable Place holder) {
     if (left.isEmpty()) {
       return holder == null
           ? CompletableFuture.completedFuture(outcomes.failed(MOVED))
           : writeAt(holder);
     }
-    Group group = left.getFirst();
-    List<Group> rest = left.subList(1, left.size());
-    return group
-        .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
+    Place place = left.getFirst();
+    List<Place> rest = left.subList(1, left.size());
+    return place
+        .holds(key)
         .thenCompose(
-            reached -> {
-              if (reached.refusal() != null) {
+            holds -> {
+              if (holds.refusal() != null) {
                 return CompletableFuture.completedFuture(
-                    outcomes.failed(new WriteReply.Refused(reached.refusal())));
+                    outcomes.failed(new WriteReply.Refused(holds.refusal())));
               }
-              return group.stateMachine().territory().holds(key)
-                  ? ask(rest, group)
-                  : write
-                      .apply(group.store().forCaller(caller).memory())
+              return holds.key()
+                  ? ask(rest, place)
+                  : place
+                      .recall(sender, write)
                       .thenCompose(
                           reply ->
                               isElsewhere(outcomes.failure(reply))
@@ -154,36 +146,7 @@ final class Delivery<T> {
             });
   }
 
-  private CompletableFuture<T> writeAt(Group group) {
-    return new LeaseCopies(groups)
-        .lend(
-            group,
-            leases.stream(),
-            () -> write.apply(group.store().forCaller(caller)),
-            outcomes::failed)
-        .thenApply(reply -> isBehind(group, reply) ? outcomes.failed(MOVED) : reply);
+  private CompletableFuture<T> writeAt(Place place) {
+    return place.write(sender, leases, write, outcomes);
   }
-
-  /**
-   * Returns whether the write was denied by an older directory than the one by which the caller was
-   * admitted. The groups of shards follow the directory of the first group.
-   */
-  private boolean isBehind(Group group, T reply) {
-    return outcomes.failure(reply) instanceof WriteReply.Denied
-        && group.stateMachine().directory().revision() < caller.directoryRevision();
-  }
-
-  /** The outcomes of writes whose reply is a {@link WriteReply}. */
-  static final Outcomes<WriteReply> PLAIN =
-      new Outcomes<>() {
-        @Override
-        public WriteReply failed(WriteReply why) {
-          return why;
-        }
-
-        @Override
-        public WriteReply failure(WriteReply reply) {
-          return reply;
-        }
-      };
 }

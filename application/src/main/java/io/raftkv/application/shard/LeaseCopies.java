@@ -143,18 +143,22 @@ public final class LeaseCopies {
   CompletableFuture<Integer> end(Lease lease) {
     CompletableFuture<Integer> keys = CompletableFuture.completedFuture(0);
     for (Shard shard : Part.live(groups)) {
-      Group group = groups.of(shard.id());
-      if (group != null && group.stateMachine().leases().get(lease.id()) != null) {
-        Command end = new Command.ForShards(new ShardStep.EndCopies(List.of(copyOf(lease))));
-        keys =
-            keys.thenCombine(
-                group.commit().submit(end),
-                (before, reply) ->
-                    reply instanceof WriteReply.Applied(Outcome.LeasesEnded ended)
-                        ? before + ended.keys()
-                        : before); // endOrphans does it later
-      }
+      keys = keys.thenCombine(Part.own(shard, groups).endCopy(copyOf(lease)), Integer::sum);
     }
     return keys;
+  }
+
+  /** Ends the copy that the group has, and returns the number of keys that left with it. */
+  static CompletableFuture<Integer> end(Group group, Arrival.LeaseCopy copy) {
+    return group.stateMachine().leases().get(copy.id()) == null
+        ? CompletableFuture.completedFuture(0)
+        : group
+            .commit()
+            .submit(new Command.ForShards(new ShardStep.EndCopies(List.of(copy))))
+            .thenApply(
+                reply ->
+                    reply instanceof WriteReply.Applied(Outcome.LeasesEnded ended)
+                        ? ended.keys()
+                        : 0); // endOrphans does it later
   }
 }

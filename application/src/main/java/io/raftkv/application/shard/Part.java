@@ -10,7 +10,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -77,30 +76,49 @@ record Part(@Nullable Shard shard, List<KeyRange> ranges) {
     return null;
   }
 
-  /** Returns the groups that may serve these keys now; null if they belong to several by now. */
-  @Nullable List<Group> groups(ShardGroups groups) {
+  /** Returns the shard with the id; null if there is none. */
+  static @Nullable Shard find(long id, ShardGroups groups) {
+    for (Shard shard : groups.first().stateMachine().territory().shards()) {
+      if (shard.id() == id) {
+        return shard;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the places that may serve these keys now; null if they belong to several by now. */
+  @Nullable List<Place> places(ShardGroups groups) {
     List<Part> now = byShard(ranges, live(groups));
-    return now.size() == 1 ? groups(now.getFirst().shard, groups) : null;
+    return now.size() == 1 ? places(now.getFirst().shard, groups) : null;
   }
 
   /**
-   * Returns the groups that may serve the keys of the shard, the most likely one first. While the
+   * Returns the places that may serve the keys of the shard, the most likely one first. While the
    * keys move, that can change at any moment.
    */
-  static List<Group> groups(@Nullable Shard shard, ShardGroups groups) {
-    Group first = groups.first();
+  static List<Place> places(@Nullable Shard shard, ShardGroups groups) {
+    Place first = LocalPlace.first(groups);
     if (shard == null) {
       return List.of(first);
     }
-    Group own = groups.of(shard.id());
-    if (own != null && (!own.store().isOpen() || own.stateMachine().territory().isUndivided())) {
-      own = null; // this node has not learned yet that the group begins without keys
-    }
     return switch (shard.stage()) {
-      case FILLING -> Stream.of(first, own).filter(Objects::nonNull).toList();
-      case SERVING -> own == null ? List.of() : List.of(own);
-      case RETURNING -> Stream.of(own, first).filter(Objects::nonNull).toList();
+      case FILLING -> List.of(first, own(shard, groups));
+      case SERVING -> List.of(own(shard, groups));
+      case RETURNING -> List.of(own(shard, groups), first);
       case ENDED -> List.of(first);
     };
+  }
+
+  /** Returns the shard's own group. Other nodes are asked while that of this one is not ready. */
+  static Place own(Shard shard, ShardGroups groups) {
+    Group group = groups.of(shard.id());
+    return group != null && isReady(group)
+        ? new LocalPlace(groups, shard.id(), group)
+        : new DistantPlace(groups.distant(), shard);
+  }
+
+  /** Returns whether this node knows by now that the group began without keys, and serves it. */
+  static boolean isReady(Group group) {
+    return group.store().isOpen() && !group.stateMachine().territory().isUndivided();
   }
 }

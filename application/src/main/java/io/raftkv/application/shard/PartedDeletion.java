@@ -1,24 +1,36 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.Place.Outcomes;
+import io.raftkv.application.visit.Sender;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.state.KeyEntry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The deletion of ranges that belong to several shards, one after the other. */
 final class PartedDeletion {
+  private static final Outcomes<RangeDeletionReply> OUTCOMES =
+      new Outcomes<>() {
+        @Override
+        public RangeDeletionReply failed(WriteReply why) {
+          return new RangeDeletionReply.Stopped(0, why);
+        }
+
+        @Override
+        public @Nullable WriteReply failure(RangeDeletionReply reply) {
+          return reply instanceof RangeDeletionReply.Stopped(long _, WriteReply why) ? why : null;
+        }
+      };
+
   private final ShardGroups groups;
-  private final Function<Group, KeyValueStore> stores;
+  private final Sender sender;
   private final RangeDeletion deletion;
   private final @Nullable RequestId id;
   private final Duration patience;
@@ -30,12 +42,12 @@ final class PartedDeletion {
 
   PartedDeletion(
       ShardGroups groups,
-      Function<Group, KeyValueStore> stores,
+      Sender sender,
       RangeDeletion deletion,
       @Nullable RequestId id,
       Duration patience) {
     this.groups = groups;
-    this.stores = stores;
+    this.sender = sender;
     this.deletion = deletion;
     this.id = id;
     this.patience = patience;
@@ -87,8 +99,11 @@ final class PartedDeletion {
     RangeDeletion here = new RangeDeletion(part.ranges(), deletion.atOnceKeys(), Math.max(0, room));
     return new Search<RangeDeletionReply>(
             groups.waiting(),
-            () -> part.groups(groups),
-            group -> stores.apply(group).deleteRange(here, id).thenApply(this::counted),
+            () -> part.places(groups),
+            place ->
+                place
+                    .write(sender, List.of(), store -> store.deleteRange(here, id), OUTCOMES)
+                    .thenApply(this::counted),
             reply ->
                 reply instanceof RangeDeletionReply.Stopped(long _, WriteReply why)
                     && Delivery.isElsewhere(why),

@@ -1,11 +1,10 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.group.Group;
+import io.raftkv.application.visit.Sender;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
@@ -14,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartedScan {
   private final ShardGroups groups;
-  private final Function<Group, KeyValueStore> stores;
+  private final Sender sender;
   private final PageQuery query;
   private final Duration patience;
   private final List<KeyEntry> entries = new ArrayList<>();
@@ -33,13 +31,9 @@ final class PartedScan {
   private long readAt;
   private long current;
 
-  PartedScan(
-      ShardGroups groups,
-      Function<Group, KeyValueStore> stores,
-      PageQuery query,
-      Duration patience) {
+  PartedScan(ShardGroups groups, Sender sender, PageQuery query, Duration patience) {
     this.groups = groups;
-    this.stores = stores;
+    this.sender = sender;
     this.query = query;
     this.patience = patience;
   }
@@ -93,9 +87,8 @@ final class PartedScan {
             query.counts());
     return new Search<PageReply>(
             groups.waiting(),
-            () -> part.groups(groups),
-            group ->
-                Routes.obeying(groups, group, query.consistency(), stores.apply(group).scan(here)),
+            () -> part.places(groups),
+            place -> place.read(sender, query.consistency(), store -> store.scan(here)),
             reply -> reply instanceof ReadFailure.Refused(Refusal why) && why == Refusal.MOVED,
             new ReadFailure.Refused(Refusal.MOVED),
             patience)

@@ -1,6 +1,5 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.group.Group;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +20,8 @@ final class Search<T> {
   private static final Duration PAUSE = Duration.ofMillis(3);
 
   private final ScheduledExecutorService waiting;
-  private final Supplier<@Nullable List<Group>> groups;
-  private final Function<Group, CompletableFuture<T>> request;
+  private final Supplier<@Nullable List<Place>> places;
+  private final Function<Place, CompletableFuture<T>> request;
   private final Predicate<T> isElsewhere;
   private final T otherwise;
   private final long endNanos;
@@ -31,19 +30,19 @@ final class Search<T> {
    * Creates a request.
    *
    * @param waiting continues the search after a pause
-   * @param groups returns the groups that may serve the keys now; null ends the search
+   * @param places returns the places that may serve the keys now; null ends the search
    * @param isElsewhere whether the reply only says that the group does not serve the keys
    * @param otherwise the reply if no group does in time
    */
   Search(
       ScheduledExecutorService waiting,
-      Supplier<@Nullable List<Group>> groups,
-      Function<Group, CompletableFuture<T>> request,
+      Supplier<@Nullable List<Place>> places,
+      Function<Place, CompletableFuture<T>> request,
       Predicate<T> isElsewhere,
       T otherwise,
       Duration patience) {
     this.waiting = waiting;
-    this.groups = groups;
+    this.places = places;
     this.request = request;
     this.isElsewhere = isElsewhere;
     this.otherwise = otherwise;
@@ -51,10 +50,10 @@ final class Search<T> {
   }
 
   CompletableFuture<T> run() {
-    return ask(groups.get(), null);
+    return ask(places.get(), null);
   }
 
-  private CompletableFuture<T> ask(@Nullable List<Group> left, @Nullable T last) {
+  private CompletableFuture<T> ask(@Nullable List<Place> left, @Nullable T last) {
     if (left == null) {
       return CompletableFuture.completedFuture(otherwise);
     }
@@ -69,7 +68,7 @@ final class Search<T> {
     }
     return System.nanoTime() - endNanos > 0
         ? CompletableFuture.completedFuture(last == null ? otherwise : last)
-        : later().thenCompose(_ -> ask(groups.get(), last));
+        : later().thenCompose(_ -> ask(places.get(), last));
   }
 
   private CompletableFuture<?> later() {

@@ -9,8 +9,11 @@ public interface ShardGroups {
   /** Returns the first group. It has the users, the table of shards, and the keys of no shard. */
   Group first();
 
-  /** Returns the group of the shard; null while this node has not opened it. */
+  /** Returns the group of the shard; null if this node has not opened it. */
   @Nullable Group of(long shardId);
+
+  /** Returns the way to the groups in which only other nodes take part. */
+  DistantGroups distant();
 
   /** Returns an executor for what has to wait until keys have moved. Its tasks never block. */
   ScheduledExecutorService waiting();

@@ -1,22 +1,24 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.WriteReply;
+import static io.raftkv.domain.shard.Shard.Stage.ENDED;
+import static io.raftkv.domain.shard.Shard.Stage.FILLING;
+import static io.raftkv.domain.shard.Shard.Stage.RETURNING;
+import static io.raftkv.domain.shard.Shard.Stage.SERVING;
+
 import io.raftkv.application.group.Group;
-import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.RequestLimits;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Moves the keys of shards that come or go. The node that leads the first group does that, one
- * shard at a time. If it fails, the next leader begins anew.
+ * Moves the keys of shards that come or go. The node that leads a shard's group does that, because
+ * it has both groups. If it fails, the next leader begins anew.
  */
 public final class ShardMover {
   private final ShardGroups groups;
@@ -36,15 +38,34 @@ public final class ShardMover {
     this.log = log;
   }
 
-  private boolean leads() {
-    return groups.first().replication().cluster().leadership().isLeader();
+  /**
+   * Returns whether this node is to move the shard's keys now. Two moves at once would stop each
+   * other again and again, so a shard waits for those before it.
+   */
+  private boolean isTurn(Shard shard) {
+    Group group = groups.of(shard.id());
+    return group != null
+        && group.store().isOpen()
+        && group.replication().cluster().leadership().isLeader()
+        && shards().stream().noneMatch(other -> isBefore(other, shard));
+  }
+
+  private BooleanSupplier turn(Shard shard) {
+    return () -> isTurn(shard);
+  }
+
+  private static boolean isBefore(Shard other, Shard shard) {
+    boolean isMoving = other.stage() == FILLING || other.stage() == RETURNING;
+    boolean waits = shard.stage() == SERVING || shard.stage() == ENDED || other.id() < shard.id();
+    return isMoving && waits && other.attempt() > 0 && other.id() != shard.id();
   }
 
   /** Moves what has to move now. Blocks, so it needs a thread of its own. */
   public void look() throws InterruptedException {
-    for (Shard shard : groups.first().stateMachine().territory().shards()) {
+    forgetEnded();
+    for (Shard shard : shards()) {
       Group group = groups.of(shard.id());
-      if (group == null || !group.store().isOpen() || !leads()) {
+      if (group == null || !isTurn(shard)) {
         continue;
       }
       boolean isSettled = age(shard) >= settling.toMillis();
@@ -64,7 +85,6 @@ public final class ShardMover {
           case ENDED -> {
             if (isSettled) {
               tidy(shard, group);
-              forget(shard);
             }
           }
         }
@@ -83,21 +103,19 @@ public final class ShardMover {
 
   private long begin(Shard shard) throws Relocation.Stopped, InterruptedException {
     return Relocation.submit(
-            groups.first(), new ShardStep.Advance(shard.id(), shard.stage(), true), this::leads)
+            groups.first(), new ShardStep.Advance(shard.id(), shard.stage(), true), turn(shard))
         .number();
   }
 
   private void fill(Shard shard, Group group) throws Relocation.Stopped, InterruptedException {
     long attempt = begin(shard);
-    if (!followDirectory(group).join()) {
+    if (!new DirectorySpread(groups).tell(group).join()) {
       throw new Relocation.Stopped("the group does not take the users");
     }
-    new Relocation(groups.first(), group, shard, attempt, this::leads).run();
+    new Relocation(groups.first(), group, shard, attempt, turn(shard)).run();
     var _ =
         Relocation.submit(
-            groups.first(),
-            new ShardStep.Advance(shard.id(), Shard.Stage.SERVING, false),
-            this::leads);
+            groups.first(), new ShardStep.Advance(shard.id(), SERVING, false), turn(shard));
     log.accept("shard " + shard.id() + " serves its keys");
   }
 
@@ -116,60 +134,32 @@ public final class ShardMover {
               return false;
             });
     if (has[0]) {
-      Relocation.discard(group, begin(shard), shard.range(), this::leads);
+      Relocation.discard(group, begin(shard), shard.range(), turn(shard));
     }
   }
 
   private void takeBack(Shard shard, Group group) throws Relocation.Stopped, InterruptedException {
     long attempt = begin(shard);
-    new Relocation(group, groups.first(), shard, attempt, this::leads).run();
+    new Relocation(group, groups.first(), shard, attempt, turn(shard)).run();
     var _ =
         Relocation.submit(
-            groups.first(),
-            new ShardStep.Advance(shard.id(), Shard.Stage.ENDED, false),
-            this::leads);
+            groups.first(), new ShardStep.Advance(shard.id(), ENDED, false), turn(shard));
     log.accept("shard " + shard.id() + " has ended, and its keys are in the first group again");
   }
 
-  /** Removes a shard that has ended, once nobody can repeat a request that it has answered. */
-  private void forget(Shard shard) throws Relocation.Stopped, InterruptedException {
-    if (age(shard) > RequestLimits.STANDARD.idleMillis()) {
-      var _ = Relocation.submit(groups.first(), new ShardStep.Remove(shard.id()), this::leads);
+  /** Removes the shards that ended so long ago that nobody repeats a request to them. */
+  private void forgetEnded() {
+    if (groups.first().replication().cluster().leadership().isLeader()) {
+      for (Shard shard : shards()) {
+        if (shard.stage() == ENDED && age(shard) > RequestLimits.STANDARD.idleMillis()) {
+          var _ =
+              groups
+                  .first()
+                  .commit()
+                  .submit(new Command.ForShards(new ShardStep.Remove(shard.id())));
+        }
+      }
     }
-  }
-
-  /**
-   * Makes the groups of all shards know the users and their rights as this node does.
-   *
-   * @return whether all of them do now
-   */
-  public CompletableFuture<Boolean> followDirectory() {
-    CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
-    for (Shard shard : Part.live(groups)) {
-      Group group = groups.of(shard.id());
-      all =
-          all.thenCombine(
-              group == null
-                  ? CompletableFuture.completedFuture(shard.attempt() == 0) // it gets them later
-                  : followDirectory(group),
-              (before, now) -> before && now);
-    }
-    return all;
-  }
-
-  private CompletableFuture<Boolean> followDirectory(Group group) {
-    AccessDirectory directory = groups.first().stateMachine().directory();
-    long revision = directory.revision();
-    if (revision <= group.stateMachine().directory().revision()) {
-      return CompletableFuture.completedFuture(true);
-    }
-    return group
-        .commit()
-        .submit(new Command.ForShards(new ShardStep.AdoptDirectory(directory.entries())))
-        .thenApply(
-            reply ->
-                reply instanceof WriteReply.Applied(Outcome.ShardStepDone done)
-                    && done.number() >= revision);
   }
 
   /** Returns the shards of the table, by ascending id. */

@@ -6,6 +6,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRange;
@@ -15,51 +16,72 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Shows and changes the table of shards. The {@link ShardMover} does what the table says. */
 public final class ShardTable implements Shards {
   private final ShardGroups groups;
+  private final int replicas;
 
-  /** Creates the use case for the groups of this node. */
-  public ShardTable(ShardGroups groups) {
+  /**
+   * Creates the use case for the groups of this node.
+   *
+   * @param replicas the number of nodes that are to have a new shard
+   */
+  public ShardTable(ShardGroups groups, int replicas) {
+    this.replicas = replicas;
     this.groups = groups;
   }
 
   @Override
   public List<View> list() {
-    List<View> views = new ArrayList<>(List.of(view(null, groups.first())));
-    for (Shard shard : groups.first().stateMachine().territory().shards()) {
-      views.add(view(shard, groups.of(shard.id())));
-    }
+    VisitReply.Description first = Reception.describe(groups.first());
+    List<View> views = new ArrayList<>();
+    views.add(
+        new View(
+            0,
+            null,
+            null,
+            0,
+            first.keys(),
+            first.bytes(),
+            first.revision(),
+            first.leaderId(),
+            groups.first().replication().cluster().lastReported().stream()
+                .map(Cluster.Member::id)
+                .sorted()
+                .toList()));
+    groups.first().stateMachine().territory().shards().forEach(shard -> views.add(view(shard)));
     return views;
   }
 
-  private static View view(@Nullable Shard shard, @Nullable Group group) {
+  private View view(Shard shard) {
+    Group group = groups.of(shard.id());
+    VisitReply.Description now =
+        group == null ? groups.distant().description(shard) : Reception.describe(group);
     return new View(
-        shard == null ? 0 : shard.id(),
-        shard == null ? null : shard.range(),
-        shard == null ? null : shard.stage(),
-        shard == null ? 0 : shard.sinceMillis(),
-        group == null ? 0 : group.stateMachine().view().keys(),
-        group == null ? 0 : group.stateMachine().bytes(),
-        group == null ? 0 : group.stateMachine().view().revision(),
-        group == null ? null : group.replication().cluster().leadership().leaderId());
+        shard.id(),
+        shard.range(),
+        shard.stage(),
+        shard.sinceMillis(),
+        now == null ? 0 : now.keys(),
+        now == null ? 0 : now.bytes(),
+        now == null ? 0 : now.revision(),
+        now == null ? null : now.leaderId(),
+        List.copyOf(shard.replicas().keySet()));
   }
 
   @Override
   public CompletableFuture<Reply> split(KeyRange range) {
     Cluster cluster = groups.first().replication().cluster();
-    if (groups.first().stateMachine().territory().shards().size() >= SHARDS_MAX) {
+    List<Shard> shards = groups.first().stateMachine().territory().shards();
+    if (shards.size() >= SHARDS_MAX) {
       return CompletableFuture.completedFuture(
           refused(
               "too_many_shards",
               "there are " + SHARDS_MAX + " shards; merge some, and wait until they are gone"));
     }
     Map<String, String> members =
-        cluster.lastReported().stream()
-            .collect(Collectors.toMap(Cluster.Member::id, Cluster.Member::address));
+        new Placement(cluster.lastReported(), shards, replicas, _ -> false).ofNew();
     if (members.isEmpty()) { // nobody would create the group
       return CompletableFuture.completedFuture(
           new Reply.Failed(new ChangeReply.Unavailable(Refusal.RECOVERING)));

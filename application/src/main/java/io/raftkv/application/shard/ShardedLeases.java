@@ -3,20 +3,16 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
-import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.group.Group;
+import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.access.Denial;
-import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
-import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.state.Lease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -36,12 +32,8 @@ final class ShardedLeases implements Leases {
     return groups.first().store().forCaller(caller).leases().within(visible);
   }
 
-  private List<Group> others() {
-    return Part.live(groups).stream()
-        .map(Shard::id)
-        .map(groups::of)
-        .filter(Objects::nonNull)
-        .toList();
+  private List<Place> others() {
+    return Part.live(groups).stream().map(shard -> Part.own(shard, groups)).toList();
   }
 
   @Override
@@ -87,45 +79,41 @@ final class ShardedLeases implements Leases {
 
   @Override
   public CompletableFuture<LeaseReply<Shown>> show(long id, int keysAtMost) {
-    return first()
-        .show(id, keysAtMost)
-        .thenCombine(
-            whenFresh(),
-            (reply, refusals) -> {
-              if (!(reply instanceof LeaseReply.Done<Shown>(Shown shown)) || keysAtMost == 0) {
+    CompletableFuture<LeaseReply<Shown>> shown = first().show(id, keysAtMost);
+    return keysAtMost == 0
+        ? shown
+        : shown.thenCombine(
+            leased(id, visible, keysAtMost + 1),
+            (reply, others) -> {
+              if (!(reply instanceof LeaseReply.Done<Shown>(Shown here))) {
                 return reply;
               }
-              return refusals.isEmpty()
-                  ? new LeaseReply.Done<>(withOthers(shown, keysAtMost))
-                  : new LeaseReply.Failed<>(new WriteReply.Refused(refusals.getFirst()));
+              return others.refusal() == null
+                  ? new LeaseReply.Done<>(withOthers(here, others.keys(), keysAtMost))
+                  : new LeaseReply.Failed<>(new WriteReply.Refused(others.refusal()));
             });
   }
 
-  private Shown withOthers(Shown shown, int keysAtMost) {
+  private static Shown withOthers(Shown shown, List<Key> others, int keysAtMost) {
     List<Key> keys = new ArrayList<>(shown.keys());
-    for (Group group : others()) {
-      for (Key key : group.stateMachine().leases().keys(shown.lease().id())) {
-        if (visible.contains(key) && group.stateMachine().territory().holds(key)) {
-          keys.add(key);
-        }
-      }
-    }
+    keys.addAll(others);
     keys.sort(null);
     boolean hasMore = shown.hasMoreKeys() || keys.size() > keysAtMost;
     return new Shown(shown.lease(), keys.subList(0, Math.min(keys.size(), keysAtMost)), hasMore);
   }
 
-  /** Completes once this node has applied what was acknowledged in the groups of all shards. */
-  private CompletableFuture<List<Refusal>> whenFresh() {
-    CompletableFuture<List<Refusal>> all = CompletableFuture.completedFuture(List.of());
-    for (Group group : others()) {
+  /** Returns keys of the lease in all shards. */
+  private CompletableFuture<VisitReply.Keys> leased(long id, KeyRanges within, int keysAtMost) {
+    CompletableFuture<VisitReply.Keys> all =
+        CompletableFuture.completedFuture(new VisitReply.Keys(List.of(), null));
+    for (Place place : others()) {
       all =
           all.thenCombine(
-              group.readGate().whenReadable(ReadConsistency.LINEARIZABLE),
-              (refusals, reached) ->
-                  reached.refusal() == null
-                      ? refusals
-                      : Stream.concat(refusals.stream(), Stream.of(reached.refusal())).toList());
+              place.leased(id, within, keysAtMost),
+              (before, more) ->
+                  new VisitReply.Keys(
+                      Stream.concat(before.keys().stream(), more.keys().stream()).toList(),
+                      before.refusal() == null ? more.refusal() : before.refusal()));
     }
     return all;
   }
@@ -142,35 +130,22 @@ final class ShardedLeases implements Leases {
 
   @Override
   public CompletableFuture<LeaseReply<Boolean>> hasOnly(long id, KeyRanges keys) {
-    return first()
-        .hasOnly(id, keys)
-        .thenCombine(
-            whenFresh(),
-            (reply, refusals) -> {
-              if (!refusals.isEmpty()) {
-                return new LeaseReply.Failed<>(new WriteReply.Refused(refusals.getFirst()));
+    KeyRanges outside = KeyRanges.ALL;
+    for (KeyRange range : keys.parts()) {
+      outside = outside.without(range);
+    }
+    CompletableFuture<LeaseReply<Boolean>> here = first().hasOnly(id, keys);
+    return outside.isEmpty()
+        ? here
+        : here.thenCombine(
+            leased(id, outside, 1),
+            (reply, others) -> {
+              if (others.refusal() != null) {
+                return new LeaseReply.Failed<>(new WriteReply.Refused(others.refusal()));
               }
               return reply instanceof LeaseReply.Done<Boolean>(Boolean all)
-                  ? new LeaseReply.Done<>(
-                      all && others().stream().allMatch(g -> areIn(keys, g, id)))
+                  ? new LeaseReply.Done<>(all && others.keys().isEmpty())
                   : reply;
-            });
-  }
-
-  private static boolean areIn(KeyRanges keys, Group group, long id) {
-    Stream<Long> leases =
-        id == ANY_ID
-            ? group.stateMachine().leases().all().stream().map(Lease::id)
-            : Stream.of(id).filter(lease -> lease != Command.NO_LEASE);
-    return keys.isAll()
-        || leases.allMatch(
-            lease -> {
-              for (Key key : group.stateMachine().leases().keys(lease)) {
-                if (!keys.contains(key)) {
-                  return false;
-                }
-              }
-              return true;
             });
   }
 }

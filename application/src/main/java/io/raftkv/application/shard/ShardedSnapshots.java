@@ -9,6 +9,8 @@ import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.port.StateExport;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.state.HeldKeys;
 import io.raftkv.domain.state.MergedState;
 import io.raftkv.domain.state.StateImage;
 import java.io.IOException;
@@ -68,11 +70,9 @@ public final class ShardedSnapshots implements Snapshots {
   }
 
   private CompletableFuture<BackupReply> backup(Executor files, int attempts) {
-    List<Group> all = new ArrayList<>(List.of(groups.first()));
-    all.addAll(shards());
     CompletableFuture<ReadBarrier.Reached> reached =
-        CompletableFuture.completedFuture(new ReadBarrier.Reached(null));
-    for (Group group : all) {
+        groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE);
+    for (Group group : shards()) {
       reached =
           reached.thenCombine(
               group.readGate().whenReadable(ReadConsistency.LINEARIZABLE),
@@ -81,27 +81,38 @@ public final class ShardedSnapshots implements Snapshots {
     return reached.thenComposeAsync(
         now ->
             now.refusal() == null
-                ? write(all, files, attempts)
+                ? write(files, attempts)
                 : CompletableFuture.completedFuture(new BackupReply.Refused(now.refusal())),
         files);
   }
 
-  private CompletableFuture<BackupReply> write(List<Group> all, Executor files, int attempts) {
-    List<StateImage> images = all.stream().map(Group::image).toList();
+  /** Returns the keys of the shard, which other nodes send if this one does not have them. */
+  private HeldKeys keys(Shard shard) {
+    return switch (Part.own(shard, groups)) {
+      case LocalPlace(var _, long _, Group group) -> group.image();
+      case DistantPlace place -> new DistantKeys(place);
+    };
+  }
+
+  private CompletableFuture<BackupReply> write(Executor files, int attempts) {
+    StateImage first = groups.first().image();
+    List<HeldKeys> others = new ArrayList<>();
     try {
-      MergedState merged = MergedState.of(images.getFirst(), images.subList(1, images.size()));
+      Part.live(groups).forEach(shard -> others.add(keys(shard)));
+      MergedState merged = MergedState.of(first, others);
       if (merged != null) {
         Snapshot written = export.write(merged);
         return CompletableFuture.completedFuture(
             new BackupReply.Opened(written, written.contents().open(), null));
       }
     } catch (IOException e) {
-      if (images.stream().noneMatch(StateImage::isVoid)) { // else keys have moved meanwhile
+      if (!first.isVoid() && others.stream().noneMatch(HeldKeys::isVoid)) { // else keys have moved
         return CompletableFuture.completedFuture(
             new BackupReply.Failed("the backup could not be written: " + e.getMessage()));
       }
     } finally {
-      images.forEach(StateImage::close);
+      first.close();
+      others.forEach(HeldKeys::close);
     }
     if (attempts == 1) {
       return CompletableFuture.completedFuture(new BackupReply.Refused(Refusal.MOVED));

@@ -2,6 +2,7 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.shard.Shard;
 
 /** The statistics of the whole store. */
@@ -13,11 +14,13 @@ public final class ShardedStatistics {
     StoreStatistics sum = groups.first().store().statistics();
     for (Shard shard : Part.live(groups)) {
       Group group = groups.of(shard.id());
+      VisitReply.Description distant = group == null ? groups.distant().description(shard) : null;
+      if (distant != null) {
+        sum = sum.withMoreKeys(distant.keys() - copies(groups, shard, distant.keys()));
+      }
       if (group != null) {
         StoreStatistics more = group.store().statistics();
-        // While keys move, and for some seconds after it, both groups have them.
-        long copies =
-            shard.stage() == Shard.Stage.FILLING ? more.keyCount() : count(groups.first(), shard);
+        long copies = copies(groups, shard, more.keyCount());
         sum =
             new StoreStatistics(
                 sum.gets() + more.gets(),
@@ -33,6 +36,11 @@ public final class ShardedStatistics {
       }
     }
     return sum;
+  }
+
+  /** Returns the keys that two groups have, as while keys move and for some seconds after it. */
+  private static long copies(ShardGroups groups, Shard shard, long keys) {
+    return shard.stage() == Shard.Stage.FILLING ? keys : count(groups.first(), shard);
   }
 
   private static long count(Group group, Shard shard) {

@@ -17,7 +17,8 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.Place.Outcomes;
+import io.raftkv.application.visit.Sender;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.KeyNeed;
 import io.raftkv.domain.command.Outcome;
@@ -40,14 +41,19 @@ import org.jspecify.annotations.Nullable;
  * store without shards. Lists and deletions of ranges go from shard to shard.
  */
 final class ShardedStore implements KeyValueStore {
+  /** The first of all keys. */
+  private static final Key LEAST = Key.wrap(new byte[1]);
+
   private static final WriteReply SEVERAL = new WriteReply.Refused(Refusal.SEVERAL_SHARDS);
 
   private final ShardGroups groups;
   private final Caller caller;
+  private final Sender sender;
 
   ShardedStore(ShardGroups groups, Caller caller) {
     this.groups = groups;
     this.caller = caller;
+    this.sender = Sender.of(caller);
   }
 
   List<Shard> shards() {
@@ -58,16 +64,16 @@ final class ShardedStore implements KeyValueStore {
     return groups.first().commit().deadline();
   }
 
-  private KeyValueStore of(Group group) {
-    return group.store().forCaller(caller);
+  private KeyValueStore first() {
+    return groups.first().store().forSender(sender);
   }
 
   /** Sends the request to the group that serves the keys of this one. */
   private <T> CompletableFuture<T> at(
-      Key key, Function<Group, CompletableFuture<T>> request, Predicate<T> moved, T otherwise) {
+      Key key, Function<Place, CompletableFuture<T>> request, Predicate<T> moved, T otherwise) {
     return new Search<>(
             groups.waiting(),
-            () -> Part.groups(Part.shardOf(key, shards()), groups),
+            () -> Part.places(Part.shardOf(key, shards()), groups),
             request,
             moved,
             otherwise,
@@ -81,7 +87,7 @@ final class ShardedStore implements KeyValueStore {
       @Nullable RequestId id,
       List<Long> leases,
       Function<KeyValueStore, CompletableFuture<WriteReply>> write) {
-    return new Delivery<>(groups, caller, key, id, leases, write, Delivery.PLAIN).run();
+    return new Delivery<>(groups, sender, key, id, leases, write, Outcomes.PLAIN).run();
   }
 
   private static boolean isElsewhere(ReadReply reply) {
@@ -110,9 +116,7 @@ final class ShardedStore implements KeyValueStore {
     if (Part.byShard(ranges, shards()).size() > 1) {
       return null;
     }
-    return ranges.isEmpty() || ranges.getFirst().from() == null
-        ? Routes.LEAST
-        : ranges.getFirst().from();
+    return ranges.isEmpty() || ranges.getFirst().from() == null ? LEAST : ranges.getFirst().from();
   }
 
   @Override
@@ -144,12 +148,12 @@ final class ShardedStore implements KeyValueStore {
         Stream.concat(command.then().stream(), command.otherwise().stream()).toList();
     return new Delivery<>(
             groups,
-            caller,
+            sender,
             key,
             id,
             leases(changes),
             store -> store.txn(transaction, id),
-            new Delivery.Outcomes<TxnReply>() {
+            new Outcomes<TxnReply>() {
               @Override
               public TxnReply failed(WriteReply why) {
                 return new TxnReply.Failed(why);
@@ -172,12 +176,12 @@ final class ShardedStore implements KeyValueStore {
     }
     return new Delivery<>(
             groups,
-            caller,
+            sender,
             key,
             id,
             transaction.leases().toList(),
             store -> store.txn(transaction, id),
-            new Delivery.Outcomes<OrderedTxnReply>() {
+            new Outcomes<OrderedTxnReply>() {
               @Override
               public OrderedTxnReply failed(WriteReply why) {
                 return new OrderedTxnReply.Failed(why);
@@ -197,7 +201,7 @@ final class ShardedStore implements KeyValueStore {
     List<Part> parts = Part.byShard(deletion.ranges(), shards());
     return deletion.atOnceKeys() > 0 && parts.size() > 1
         ? CompletableFuture.completedFuture(new RangeDeletionReply.Stopped(0, SEVERAL))
-        : new PartedDeletion(groups, this::of, deletion, id, patience()).run();
+        : new PartedDeletion(groups, sender, deletion, id, patience()).run();
   }
 
   @Override
@@ -216,14 +220,12 @@ final class ShardedStore implements KeyValueStore {
    */
   private CompletableFuture<WriteReply> everywhere(
       Function<KeyValueStore, CompletableFuture<WriteReply>> change) {
-    CompletableFuture<WriteReply> reply = change.apply(of(groups.first()));
+    CompletableFuture<WriteReply> reply = change.apply(first());
     for (Shard shard : shards()) {
-      Group group = groups.of(shard.id());
-      if (group != null) {
-        reply =
-            reply.thenCombine(
-                change.apply(of(group)), (first, other) -> isCompacted(first) ? first : other);
-      }
+      reply =
+          reply.thenCombine(
+              Part.own(shard, groups).write(sender, List.of(), change, Outcomes.PLAIN),
+              (first, other) -> isCompacted(first) ? first : other);
     }
     return reply;
   }
@@ -248,7 +250,7 @@ final class ShardedStore implements KeyValueStore {
       ReadConsistency consistency) {
     return at(
         key,
-        group -> Routes.obeying(groups, group, consistency, read.apply(of(group))),
+        place -> place.read(sender, consistency, read),
         ShardedStore::isElsewhere,
         new ReadFailure.Refused(Refusal.MOVED));
   }
@@ -260,7 +262,7 @@ final class ShardedStore implements KeyValueStore {
 
   /** Reads the page, and begins anew if the shards change meanwhile. */
   private CompletableFuture<PageReply> scan(PageQuery query, long endNanos) {
-    return new PartedScan(groups, this::of, query, patience())
+    return new PartedScan(groups, sender, query, patience())
         .run(Part.of(query.ranges(), shards()))
         .thenCompose(
             reply ->
@@ -273,9 +275,7 @@ final class ShardedStore implements KeyValueStore {
 
   @Override
   public Leases leases() {
-    return shards().isEmpty()
-        ? of(groups.first()).leases()
-        : new ShardedLeases(groups, caller, KeyRanges.ALL);
+    return shards().isEmpty() ? first().leases() : new ShardedLeases(groups, caller, KeyRanges.ALL);
   }
 
   @Override

@@ -51,10 +51,10 @@ final class ShardedWatch implements Watch {
   }
 
   /** Begins the parts of a range that belongs to several shards. */
-  void beginApart(List<Part> parts) {
-    if (query.startRevision() > 0) {
+  void beginApart(List<Part> parts, long startRevision) {
+    if (startRevision > 0) {
       long now = groups.first().stateMachine().view().revision();
-      end(new WatchSignal.Compacted(query.startRevision(), now + 1));
+      end(new WatchSignal.Compacted(startRevision, now + 1));
       return;
     }
     unopened += parts.size() - 1;

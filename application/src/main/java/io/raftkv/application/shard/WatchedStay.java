@@ -5,11 +5,13 @@ import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.visit.Visit;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.state.Changes;
 import io.raftkv.domain.state.KeyChange;
 import io.raftkv.domain.state.MoveJournal;
@@ -31,7 +33,7 @@ final class WatchedStay implements Watcher, WatchPermit {
 
   private final ShardedWatch whole;
   private final WatchPermit permit;
-  private final boolean isFirst; // the watch begins with it
+  private final boolean isFirst;
   private final long endNanos = System.nanoTime() + PATIENCE.toNanos();
   private KeyRanges here;
   private final KeyRange range;
@@ -39,8 +41,20 @@ final class WatchedStay implements Watcher, WatchPermit {
   private @Nullable MoveJournal journal;
   private long place; // in the journal: departures up to here have been followed
   private boolean isNarrower; // than when the caller was judged
+  private final long startRevision;
 
   WatchedStay(ShardedWatch whole, KeyRange range, boolean isFirst) {
+    this(whole, range, isFirst, whole.query.startRevision());
+  }
+
+  /**
+   * Creates a part that has not begun.
+   *
+   * @param isFirst whether the watch begins with it
+   * @param startRevision the first revision to report; 0 for the next one
+   */
+  WatchedStay(ShardedWatch whole, KeyRange range, boolean isFirst, long startRevision) {
+    this.startRevision = startRevision;
     this.whole = whole;
     this.permit = whole.permit.another();
     this.range = range;
@@ -55,22 +69,52 @@ final class WatchedStay implements Watcher, WatchPermit {
     }
     List<Part> parts = Part.of(List.of(range), Part.live(whole.groups));
     if (parts.size() > 1) {
-      whole.beginApart(parts);
+      whole.beginApart(parts, startRevision);
       return;
     }
-    for (Group group : Part.groups(parts.getFirst().shard(), whole.groups)) {
-      Territory territory = group.stateMachine().territory();
-      long now = territory.journal().position(); // read first: the keys may leave at any moment
-      if (territory.holds(List.of(range))) {
-        begin(group, territory.journal(), now);
-        return;
+    DistantPlace elsewhere = null;
+    for (Place place : Part.places(parts.getFirst().shard(), whole.groups)) {
+      switch (place) {
+        case DistantPlace distant -> elsewhere = distant;
+        case LocalPlace(var _, long _, Group group) -> {
+          Territory territory = group.stateMachine().territory();
+          long now = territory.journal().position(); // read first: the keys may leave any moment
+          if (territory.holds(List.of(range))) {
+            begin(group, territory.journal(), now);
+            return;
+          }
+        }
       }
     }
-    later(this::begin);
+    if (elsewhere == null) {
+      later(this::begin);
+    } else {
+      begin(elsewhere, startRevision, null);
+    }
+  }
+
+  /** Lets another node watch the keys, wherever they go from there. */
+  private void begin(DistantPlace place, long from, @Nullable Move arrival) {
+    whole.add(this);
+    DistantWatch distant =
+        new DistantWatch(this, whole.watching, place, new Visit.Watch(query(from), arrival));
+    watch = distant;
+    distant.open();
+  }
+
+  /** Goes on after this revision, since the node that watched the keys is gone. */
+  void resume(long revision) {
+    whole.remove(this);
+    new WatchedStay(whole, range, false, revision + 1).begin();
+  }
+
+  /** Ends the whole watch, because this part of it cannot go on. */
+  void end(WatchSignal.Ended why) {
+    whole.end(why);
   }
 
   private void begin(Group group, MoveJournal moves, long now) {
-    long from = whole.query.startRevision();
+    long from = startRevision;
     long since = moves.since(range);
     if (from > 0 && from <= since) {
       whole.end(new WatchSignal.Compacted(from, since + 1));
@@ -84,13 +128,21 @@ final class WatchedStay implements Watcher, WatchPermit {
     if (whole.hasEnded()) {
       return;
     }
-    Group group = move.back() ? whole.groups.first() : whole.groups.of(move.shard());
-    MoveJournal.Entry arrival =
-        group == null ? null : group.stateMachine().territory().journal().arrival(move, range);
-    if (group != null && arrival != null) {
-      open(group, arrival.position(), arrival.revision() + 1);
-    } else {
-      later(() -> follow(move));
+    Shard shard = Part.find(move.shard(), whole.groups);
+    Place target =
+        move.back() || shard == null
+            ? LocalPlace.first(whole.groups)
+            : Part.own(shard, whole.groups);
+    switch (target) {
+      case DistantPlace distant -> begin(distant, 0, move);
+      case LocalPlace(var _, long _, Group group) -> {
+        MoveJournal.Entry arrival = group.stateMachine().territory().journal().arrival(move, range);
+        if (arrival != null) {
+          open(group, arrival.position(), arrival.revision() + 1);
+        } else {
+          later(() -> follow(move));
+        }
+      }
     }
   }
 
@@ -102,24 +154,22 @@ final class WatchedStay implements Watcher, WatchPermit {
     }
   }
 
-  private void open(Group group, long position, long startRevision) {
-    WatchQuery query = whole.query;
+  private void open(Group group, long position, long from) {
     journal = group.stateMachine().territory().journal();
     place = position;
     whole.add(this);
-    watch =
-        group
-            .watches()
-            .open(
-                new WatchQuery(
-                    range,
-                    query.kinds(),
-                    startRevision,
-                    isFirst ? query.told() : 0,
-                    isFirst && query.initial(),
-                    query.progressInterval()),
-                this,
-                this);
+    watch = group.watches().open(query(from), this, this);
+  }
+
+  private WatchQuery query(long from) {
+    WatchQuery query = whole.query;
+    return new WatchQuery(
+        range,
+        query.kinds(),
+        from,
+        isFirst ? query.told() : 0,
+        isFirst && query.initial(),
+        query.progressInterval());
   }
 
   void cancel() {

@@ -24,7 +24,7 @@ import io.raftkv.application.port.AuthObserver;
 import io.raftkv.application.port.Tokens;
 import io.raftkv.application.service.GroupCommit;
 import io.raftkv.application.service.ReadGate;
-import io.raftkv.application.shard.ShardMover;
+import io.raftkv.application.shard.DirectorySpread;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.bootstrap.access.AttemptBuckets;
 import io.raftkv.bootstrap.access.DirectoryTokens;
@@ -111,7 +111,7 @@ final class AccessModule {
       StateMachine stateMachine,
       GroupCommit groupCommit,
       ReadGate readGate,
-      ShardMover mover,
+      ShardHost shards,
       AuditLog audit,
       InstantSource clock) {
     return new Directory(
@@ -119,7 +119,7 @@ final class AccessModule {
         stateMachine::directory,
         groupCommit,
         readGate,
-        mover::followDirectory,
+        new DirectorySpread(shards)::tellAll,
         audit,
         clock);
   }

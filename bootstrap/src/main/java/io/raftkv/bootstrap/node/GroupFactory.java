@@ -42,8 +42,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -151,10 +154,10 @@ final class GroupFactory implements AutoCloseable {
 
   private Replication raft(Shard shard, boolean isNew) {
     Path data = folderOf(shard.id());
-    String own = shard.founders().get(configuration.value(Settings.NODE_ID));
+    String own = shard.replicas().get(configuration.value(Settings.NODE_ID));
     boolean founds = isNew && configuration.value(Settings.RAFT_ADDR).toString().equals(own);
     StartMode startMode =
-        founds ? new StartMode.CreateTogether(shard.founders()) : new StartMode.Join();
+        founds ? new StartMode.CreateTogether(shard.replicas()) : new StartMode.Join();
     if (MemberSnapshots.isRecovered(data)) {
       startMode = new StartMode.CreateAlone(); // raftkv recover gave up the other members
     }
@@ -172,6 +175,20 @@ final class GroupFactory implements AutoCloseable {
         new StorageBatchCodec(),
         RaftMeters.ofShard(registry, log),
         clock);
+  }
+
+  /** Returns the shards of which this node has files. */
+  Set<Long> foldersOfShards() {
+    Set<Long> ids = new TreeSet<>();
+    for (Path folder : List.of(folderOf(0).getParent(), raftFolderOf(0).getParent())) {
+      String[] names = folder.toFile().list();
+      for (String name : names == null ? new String[0] : names) {
+        if (name.matches("[1-9][0-9]{0,17}")) {
+          ids.add(Long.valueOf(name));
+        }
+      }
+    }
+    return ids;
   }
 
   /** Returns the folder of a shard's snapshots. */
@@ -276,7 +293,7 @@ final class GroupFactory implements AutoCloseable {
         entryBytesMax);
   }
 
-  private PeerNetwork network() {
+  PeerNetwork network() {
     PeerNetwork known = network;
     if (known == null) {
       HostPort address = configuration.value(Settings.RAFT_ADDR);

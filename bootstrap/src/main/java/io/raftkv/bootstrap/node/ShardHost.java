@@ -1,9 +1,16 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.adapters.raft.Visits;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.LogStart;
+import io.raftkv.application.shard.DistantGroups;
+import io.raftkv.application.shard.HostedWatches;
+import io.raftkv.application.shard.Reception;
 import io.raftkv.application.shard.ShardGroups;
+import io.raftkv.application.visit.Neighbours;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.state.Retention;
 import jakarta.inject.Inject;
@@ -39,17 +46,26 @@ final class ShardHost implements ShardGroups {
 
   private final Group first;
   private final GroupFactory factory;
+  private final DistantGroups distant;
+  private final String nodeId;
   private final Map<Long, Group> shards = new ConcurrentHashMap<>();
   private final Map<Long, Long> failedNanos = new HashMap<>(); // the last attempts to open shards
   private final ScheduledExecutorService waiting =
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().name("raftkv-waiting").daemon().unstarted(task));
+  private boolean isTidy; // whether the folders of shards that ended meanwhile are gone
   private boolean stopped; // guarded by this
 
   @Inject
-  ShardHost(Group first, GroupFactory factory) {
+  ShardHost(Group first, GroupFactory factory, Configuration configuration) {
     this.first = first;
     this.factory = factory;
+    this.nodeId = configuration.value(Settings.NODE_ID);
+    Visits visits = configuration.value(Settings.RAFT_ENABLED) ? factory.network().visits() : null;
+    this.distant = new DistantGroups(this, nodeId, visits == null ? Neighbours.NONE : visits);
+    if (visits != null) {
+      visits.receive(new Reception(this, new HostedWatches(this, factory.watching()))::answer);
+    }
   }
 
   @Override
@@ -63,6 +79,11 @@ final class ShardHost implements ShardGroups {
   }
 
   @Override
+  public DistantGroups distant() {
+    return distant;
+  }
+
+  @Override
   public ScheduledExecutorService waiting() {
     return waiting;
   }
@@ -72,14 +93,19 @@ final class ShardHost implements ShardGroups {
     return List.copyOf(shards.values());
   }
 
+  /** Returns whether this node is to have the shard. */
+  private boolean isWanted(Shard shard) {
+    return shard.replicas().containsKey(nodeId);
+  }
+
   /**
-   * Returns why this node cannot serve all shards, in words for people; null if it can. A node that
-   * has just started opens them one after the other.
+   * Returns why this node cannot serve all shards that it has, in words for people; null if it can.
+   * A node that has just started opens them one after the other.
    */
   @Nullable String obstacle() {
     for (Shard shard : first.stateMachine().territory().shards()) {
-      if (shard.stage() == Shard.Stage.FILLING || !shard.isLive()) {
-        continue; // the first group serves the keys
+      if (shard.stage() == Shard.Stage.FILLING || !shard.isLive() || !isWanted(shard)) {
+        continue; // other groups or other nodes serve the keys
       }
       Group group = shards.get(shard.id());
       if (group == null || !group.store().isOpen()) {
@@ -106,22 +132,34 @@ final class ShardHost implements ShardGroups {
   /** Opens the groups of new shards, removes those that are gone, and shares the memory. Blocks. */
   void look() {
     List<Shard> table = first.stateMachine().territory().shards();
+    if (first.readGate().hasCaughtUp() && !isTidy) {
+      factory.foldersOfShards().stream().filter(id -> !has(table, id)).forEach(this::delete);
+      isTidy = true;
+    }
     if (table.isEmpty() && shards.isEmpty()) {
       return;
     }
     for (Shard shard : table) {
       Long failed = failedNanos.get(shard.id());
       boolean isDue = failed == null || System.nanoTime() - failed > AGAIN.toNanos();
-      if (!shards.containsKey(shard.id()) && isDue && first.readGate().hasCaughtUp()) {
-        open(shard);
+      if (!shards.containsKey(shard.id())
+          && isDue
+          && first.readGate().hasCaughtUp()
+          && (isWanted(shard) || factory.foldersOfShards().contains(shard.id()))) {
+        open(shard); // even if it is to leave: until then, the others count on this node
       }
     }
-    for (Long id : List.copyOf(shards.keySet())) {
-      if (table.stream().noneMatch(shard -> shard.id() == id)) {
-        remove(id);
-      }
-    }
+    shards.forEach(
+        (id, group) -> {
+          if (!has(table, id) || group.replication().log().obstacle() == Refusal.REMOVED) {
+            remove(id);
+          }
+        });
     shareMemory();
+  }
+
+  private static boolean has(List<Shard> table, long id) {
+    return table.stream().anyMatch(shard -> shard.id() == id);
   }
 
   private void open(Shard shard) {
@@ -158,10 +196,14 @@ final class ShardHost implements ShardGroups {
       group.watches().stop();
       group.commit().close();
       close(group);
-      delete(factory.folderOf(id));
-      delete(factory.raftFolderOf(id));
-      LOG.info("removed shard {}, which had ended", id);
+      delete(id);
     }
+  }
+
+  private void delete(long id) {
+    delete(factory.folderOf(id));
+    delete(factory.raftFolderOf(id));
+    LOG.info("removed the files of shard {}, which has ended or is on other nodes now", id);
   }
 
   private static void close(Group group) {

@@ -7,6 +7,7 @@ import io.raftkv.application.access.Stores;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.shard.ShardMover;
+import io.raftkv.application.shard.ShardPlanner;
 import io.raftkv.application.shard.ShardTable;
 import io.raftkv.application.shard.ShardedSnapshots;
 import io.raftkv.application.shard.ShardedStores;
@@ -14,6 +15,7 @@ import io.raftkv.application.shard.ShardedWatches;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.ShardSettings;
 import jakarta.inject.Singleton;
 import java.time.Duration;
 import org.apache.logging.log4j.LogManager;
@@ -33,8 +35,23 @@ final class ShardModule {
   }
 
   @Provides
+  @Singleton
+  static ShardPlanner planner(ShardHost groups, Configuration configuration) {
+    return new ShardPlanner(
+        groups,
+        new ShardPlanner.Options(
+            configuration.value(ShardSettings.REPLICAS).intValue(),
+            configuration.value(ShardSettings.REPLACE_AFTER),
+            configuration.value(ShardSettings.BALANCE_EVERY)),
+        System::nanoTime,
+        LogManager.getLogger(ShardPlanner.class)::info);
+  }
+
+  @Provides
   static Shards shards(ShardHost groups, Configuration configuration) {
-    return configuration.value(Settings.RAFT_ENABLED) ? new ShardTable(groups) : Shards.ALONE;
+    return configuration.value(Settings.RAFT_ENABLED)
+        ? new ShardTable(groups, configuration.value(ShardSettings.REPLICAS).intValue())
+        : Shards.ALONE;
   }
 
   @Provides

@@ -5,9 +5,11 @@ import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.service.LeaseClock;
+import io.raftkv.application.shard.DirectorySpread;
 import io.raftkv.application.shard.LeaseCopies;
 import io.raftkv.application.shard.ShardMembers;
 import io.raftkv.application.shard.ShardMover;
+import io.raftkv.application.shard.ShardPlanner;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.health.DiskWatch;
@@ -53,6 +55,7 @@ final class Ticks {
   private final Group group;
   private final ShardHost shards;
   private final ShardMover mover;
+  private final ShardPlanner planner;
   private final NodeState status;
   private final AccessUpkeep upkeep;
   private final HealthWatch health;
@@ -75,6 +78,7 @@ final class Ticks {
       Group group,
       ShardHost shards,
       ShardMover mover,
+      ShardPlanner planner,
       NodeState status,
       AccessUpkeep upkeep,
       HealthWatch health,
@@ -88,6 +92,7 @@ final class Ticks {
     this.group = group;
     this.shards = shards;
     this.mover = mover;
+    this.planner = planner;
     this.status = status;
     this.upkeep = upkeep;
     this.health = health;
@@ -145,12 +150,10 @@ final class Ticks {
     every(SHARDS, opening, shards::look);
     every(SHARDS, moving, this::moveKeys);
     every(SHARDS, new LeaseCopies(shards)::endOrphans);
-    every(
-        SHARDS,
-        () -> {
-          var _ = mover.followDirectory();
-        });
+    every(SHARDS, new DirectorySpread(shards)::lookAfterOwn);
     every(MEMBERS, new ShardMembers(shards, System::nanoTime)::look);
+    every(MEMBERS, planner::look);
+    every(MEMBERS, shards.distant()::look);
   }
 
   private void moveKeys() {

@@ -13,8 +13,8 @@ import java.util.TreeMap;
  * @param range the keys of the shard; not empty
  * @param attempt the latest attempt to move the keys; 0 before the first
  * @param sinceMillis the replicated time at which this stage began, in milliseconds since the epoch
- * @param founders the addresses of the first members of the shard's group, by name; empty on a
- *     standalone server
+ * @param replicas the addresses of the nodes that are to hold the keys, by name. The first ones
+ *     create the shard's group, which has to follow each later change; empty on a standalone server
  */
 public record Shard(
     long id,
@@ -22,7 +22,7 @@ public record Shard(
     Stage stage,
     long attempt,
     long sinceMillis,
-    Map<String, String> founders)
+    Map<String, String> replicas)
     implements ShardEntry {
   /** The part of its life in which a shard is. */
   public enum Stage {
@@ -50,9 +50,9 @@ public record Shard(
     }
   }
 
-  /** Sorts the founders. Rejects impossible values. */
+  /** Sorts the replicas. Rejects impossible values. */
   public Shard {
-    founders = Collections.unmodifiableSortedMap(new TreeMap<>(founders));
+    replicas = Collections.unmodifiableSortedMap(new TreeMap<>(replicas));
     if (id < 1 || attempt < 0 || sinceMillis < 0 || range.isEmpty()) {
       throw new IllegalArgumentException("an impossible shard");
     }
@@ -60,7 +60,12 @@ public record Shard(
 
   /** Returns the same shard in another stage. */
   public Shard in(Stage next, long nowMillis) {
-    return next == stage ? this : new Shard(id, range, next, attempt, nowMillis, founders);
+    return next == stage ? this : new Shard(id, range, next, attempt, nowMillis, replicas);
+  }
+
+  /** Returns the same shard on other nodes. */
+  public Shard on(Map<String, String> nodes) {
+    return new Shard(id, range, stage, attempt, sinceMillis, nodes);
   }
 
   /** Returns whether the keys are in the shard's group, or on their way from it or to it. */
@@ -75,6 +80,6 @@ public record Shard(
 
   /** Returns the same shard in a later attempt. */
   public Shard withAttempt(long next) {
-    return new Shard(id, range, stage, next, sinceMillis, founders);
+    return new Shard(id, range, stage, next, sinceMillis, replicas);
   }
 }

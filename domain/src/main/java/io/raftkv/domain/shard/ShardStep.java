@@ -23,17 +23,29 @@ public sealed interface ShardStep {
   /**
    * Adds a shard. It is refused if the range is not wholly in the first group.
    *
-   * @param founders as in {@link Shard#founders}
+   * @param replicas as in {@link Shard#replicas}
    */
-  record Add(KeyRange range, Map<String, String> founders) implements ForTable {
+  record Add(KeyRange range, Map<String, String> replicas) implements ForTable {
     /** Copies the map. */
     public Add {
-      founders = Map.copyOf(founders);
+      replicas = Map.copyOf(replicas);
     }
   }
 
   /** Begins another attempt to move the keys of a shard, or continues in another stage. */
   record Advance(long id, Shard.Stage stage, boolean nextAttempt) implements ForTable {}
+
+  /**
+   * Gives a shard to other nodes. It is refused until the first ones have created the group.
+   *
+   * @param replicas as in {@link Shard#replicas}
+   */
+  record Place(long id, Map<String, String> replicas) implements ForTable {
+    /** Copies the map. */
+    public Place {
+      replicas = Map.copyOf(replicas);
+    }
+  }
 
   /** Removes a shard that has ended. */
   record Remove(long id) implements ForTable {}
@@ -96,7 +108,8 @@ public sealed interface ShardStep {
   /** Returns the approximate size in memory and in the log, in bytes. */
   default int approximateBytes() {
     return switch (this) {
-      case Add(KeyRange range, var founders) -> 64 + range.boundBytes() + 128 * founders.size();
+      case Add(KeyRange range, var replicas) -> 64 + range.boundBytes() + 128 * replicas.size();
+      case Place place -> 64 + 128 * place.replicas().size();
       case Release release -> 64 + release.range().boundBytes();
       case Hold hold -> 64 + hold.range().boundBytes();
       case Discard discard -> 64 + discard.range().boundBytes();

@@ -28,7 +28,7 @@ public final class MergedState implements StateSource {
   private final View view;
 
   /** The keys of a range, and the image that has them. */
-  private record Part(KeyRange range, StateImage image) {}
+  private record Part(KeyRange range, HeldKeys image) {}
 
   private MergedState(StateImage first, List<Part> parts) {
     this.first = first;
@@ -43,13 +43,13 @@ public final class MergedState implements StateSource {
    * @return null if keys were on their way from one group to another, so that an image lacks them;
    *     take other images then
    */
-  public static @Nullable MergedState of(StateImage first, List<StateImage> others) {
+  public static @Nullable MergedState of(StateImage first, List<? extends HeldKeys> others) {
     List<Part> parts = new ArrayList<>();
     KeyRanges known = KeyRanges.NONE;
-    List<StateImage> all = new ArrayList<>(List.of(first));
+    List<HeldKeys> all = new ArrayList<>(List.of(first));
     all.addAll(others);
-    for (StateImage image : all) {
-      KeyRanges held = held(image);
+    for (HeldKeys image : all) {
+      KeyRanges held = image.held();
       if (!known.and(held).isEmpty()) {
         return null;
       }
@@ -58,15 +58,6 @@ public final class MergedState implements StateSource {
     }
     parts.sort(Comparator.comparing(part -> part.range().from(), FIRST_TO_LAST));
     return known.isAll() ? new MergedState(first, parts) : null;
-  }
-
-  private static KeyRanges held(StateImage image) {
-    for (ShardEntry entry : image.shards()) {
-      if (entry instanceof ShardEntry.Holding(KeyRanges held, long _)) {
-        return held;
-      }
-    }
-    return KeyRanges.ALL;
   }
 
   private View measure() {
@@ -93,7 +84,7 @@ public final class MergedState implements StateSource {
     View from = first.view();
     long revision = from.revision();
     for (Part part : parts) {
-      revision = Math.max(revision, part.image().view().revision());
+      revision = Math.max(revision, part.image().revision());
     }
     return new View(
         from.appliedTerm(),
@@ -154,7 +145,7 @@ public final class MergedState implements StateSource {
   }
 
   /** Returns whether the key's lease, if it names one, still exists in the first group. */
-  private boolean hasLease(KeyEntry entry, StateImage image) {
+  private boolean hasLease(KeyEntry entry, HeldKeys image) {
     long id = entry.versioned().lease();
     return image == first || id == Command.NO_LEASE || leases.containsKey(id);
   }

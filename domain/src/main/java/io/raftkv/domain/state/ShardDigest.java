@@ -26,11 +26,11 @@ final class ShardDigest {
           case Shard shard -> List.of(shard.range());
         };
     int bytes = ranges.stream().mapToInt(range -> FIXED_BYTES + range.boundBytes()).sum();
-    byte[] founders =
+    byte[] replicas =
         entry instanceof Shard shard
-            ? shard.founders().toString().getBytes(StandardCharsets.UTF_8)
+            ? shard.replicas().toString().getBytes(StandardCharsets.UTF_8)
             : new byte[0];
-    ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + bytes + founders.length).putInt(SHARD);
+    ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + bytes + replicas.length).putInt(SHARD);
     switch (entry) {
       case ShardEntry.Holding holding -> out.put((byte) 1).putLong(holding.attempt());
       case ShardEntry.LastId(long id) -> out.put((byte) 2).putLong(id);
@@ -46,7 +46,7 @@ final class ShardDigest {
       bound(range.from(), range.fromInclusive(), out);
       bound(range.to(), range.toInclusive(), out);
     }
-    return out.put(founders).flip();
+    return out.put(replicas).flip();
   }
 
   /** Writes a bound of a range. The length is -1 if the range has no bound there. */

@@ -10,6 +10,7 @@ import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Applies the steps by which shards come, go and get their keys. Apply thread only. */
 final class ShardWriter {
@@ -71,6 +72,14 @@ final class ShardWriter {
         Shard next = nextAttempt ? now.withAttempt(territory.nextAttempt()) : now;
         territory.replace(shard, next);
         yield done(next.attempt());
+      }
+      case ShardStep.Place(long id, Map<String, String> replicas) -> {
+        Shard shard = territory.shard(id);
+        if (shard == null || shard.attempt() == 0 || replicas.isEmpty()) {
+          yield REFUSED;
+        }
+        territory.replace(shard, shard.on(replicas));
+        yield done(id);
       }
       case ShardStep.Remove(long id) -> {
         Shard shard = territory.shard(id);

@@ -2,6 +2,7 @@ package io.raftkv.domain.state;
 
 import io.raftkv.domain.access.DirectoryEntry;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.ShardEntry;
 import java.util.List;
 import java.util.function.Predicate;
@@ -13,7 +14,7 @@ import java.util.function.Predicate;
  * more memory than {@link Retention#imageBytes}, the image {@linkplain #isVoid becomes void}. An
  * image is created on the apply thread, read by any one thread and closed by any.
  */
-public final class StateImage implements StateSource, AutoCloseable {
+public final class StateImage implements StateSource, HeldKeys {
   private final KeySpace keySpace;
   private final View view;
   private final List<Lease> leases;
@@ -87,8 +88,23 @@ public final class StateImage implements StateSource, AutoCloseable {
     scan(KeyRange.ALL, visitor);
   }
 
-  /** Works as {@link #scan(Predicate)}, for the keys of a range. */
-  void scan(KeyRange range, Predicate<KeyEntry> visitor) {
+  @Override
+  public KeyRanges held() {
+    for (ShardEntry entry : shards) {
+      if (entry instanceof ShardEntry.Holding(KeyRanges held, long _)) {
+        return held;
+      }
+    }
+    return KeyRanges.ALL;
+  }
+
+  @Override
+  public long revision() {
+    return view.revision();
+  }
+
+  @Override
+  public void scan(KeyRange range, Predicate<KeyEntry> visitor) {
     keySpace.scan(range, view.revision(), false, visitor);
   }
 

@@ -151,7 +151,7 @@ public final class Territory {
   long add(ShardStep.Add add, long nowMillis) {
     lastId(lastId + 1);
     replace(
-        null, new Shard(lastId, add.range(), Shard.Stage.FILLING, 0, nowMillis, add.founders()));
+        null, new Shard(lastId, add.range(), Shard.Stage.FILLING, 0, nowMillis, add.replicas()));
     return lastId;
   }
 

@@ -85,6 +85,23 @@ public sealed class VersionedValue {
     }
   }
 
+  /**
+   * Creates a version from what another node has sent. It has no version before it.
+   *
+   * @param value null for a tombstone
+   */
+  public static VersionedValue copy(
+      @Nullable Value value,
+      long version,
+      long createRevision,
+      long modRevision,
+      long deadlineMillis,
+      long lease) {
+    return value == null
+        ? tombstone(modRevision, null)
+        : of(value, version, createRevision, modRevision, deadlineMillis, lease, null);
+  }
+
   static VersionedValue tombstone(long revision, @Nullable VersionedValue previous) {
     return new VersionedValue(null, 0, 0, revision, Command.NO_DEADLINE, previous);
   }

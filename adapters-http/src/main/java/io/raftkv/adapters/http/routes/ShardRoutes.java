@@ -53,6 +53,11 @@ final class ShardRoutes {
     json.writeNumberField("memory_bytes", shard.memoryBytes());
     json.writeNumberField("revision", shard.revision());
     json.writeStringField("leader_id", shard.leader() == null ? "" : shard.leader());
+    json.writeArrayFieldStart("nodes");
+    for (String node : shard.nodes()) {
+      json.writeString(node);
+    }
+    json.writeEndArray();
   }
 
   void split(Call call) {

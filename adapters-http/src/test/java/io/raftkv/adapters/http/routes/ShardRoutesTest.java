@@ -25,7 +25,7 @@ final class ShardRoutesTest extends HttpTestCase {
   void listsTheGroupsWithTheirRanges() throws IOException {
     server.shards.views =
         List.of(
-            new Shards.View(0, null, null, 0, 5, 900, 12, "n1"),
+            new Shards.View(0, null, null, 0, 5, 900, 12, "n1", List.of("n1", "n2")),
             new Shards.View(
                 1,
                 KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8)),
@@ -34,11 +34,12 @@ final class ShardRoutesTest extends HttpTestCase {
                 7,
                 800,
                 14,
-                null));
+                null,
+                List.of("n2")));
     assertEquals(
-        "{\"shards\":[{\"id\":0,\"keys\":5,\"memory_bytes\":900,\"revision\":12,\"leader_id\":\"n1\"},"
+        "{\"shards\":[{\"id\":0,\"keys\":5,\"memory_bytes\":900,\"revision\":12,\"leader_id\":\"n1\",\"nodes\":[\"n1\",\"n2\"]},"
             + "{\"id\":1,\"prefix\":\"m/\",\"stage\":\"serving\",\"since\":\"1970-01-01T00:00:01Z\","
-            + "\"keys\":7,\"memory_bytes\":800,\"revision\":14,\"leader_id\":\"\"}],\"count\":2}\n",
+            + "\"keys\":7,\"memory_bytes\":800,\"revision\":14,\"leader_id\":\"\",\"nodes\":[\"n2\"]}],\"count\":2}\n",
         get(PATH).text());
   }
 

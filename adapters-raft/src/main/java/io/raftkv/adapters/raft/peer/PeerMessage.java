@@ -137,6 +137,12 @@ public sealed interface PeerMessage {
    */
   record FetchSnapshot(UUID clusterId, long leastIndex) implements AboutNodes {}
 
+  /** Asks about a shard that only other nodes have. The question is encoded. */
+  record Visit(Bytes question) implements AboutNodes {}
+
+  /** Answers a question about a shard. The answer is encoded. */
+  record Visited(Bytes answer) implements AboutNodes {}
+
   /** Returns the encoded message, in a new array. */
   default byte[] toBytes() {
     return PeerMessageWriter.write(this);

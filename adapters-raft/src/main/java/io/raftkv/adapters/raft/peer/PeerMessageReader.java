@@ -84,6 +84,8 @@ final class PeerMessageReader {
       case PeerMessageWriter.CHANGED -> new PeerMessage.Changed(change(in.get()));
       case PeerMessageWriter.LEAVE -> new PeerMessage.Leave(uuid(), text());
       case PeerMessageWriter.HEARD -> new PeerMessage.Heard();
+      case PeerMessageWriter.VISIT -> new PeerMessage.Visit(rest());
+      case PeerMessageWriter.VISITED -> new PeerMessage.Visited(rest());
       case PeerMessageWriter.FETCH_SNAPSHOT -> new PeerMessage.FetchSnapshot(uuid(), in.getLong());
       case PeerMessageWriter.ASK_LEASES ->
           new PeerMessage.AskLeases(

@@ -41,6 +41,8 @@ final class PeerMessageWriter {
   static final int ASK_LEASES = 20;
   static final int LEASES_REMAIN = 21;
   static final int ACCESS_CHANGED = 22;
+  static final int VISIT = 23;
+  static final int VISITED = 24;
   static final int CHANGE_DONE = 1;
   static final int CHANGE_NOT_MEMBER = 2;
   static final int CHANGE_REFUSED = 3;
@@ -68,6 +70,8 @@ final class PeerMessageWriter {
               case PeerMessage.Forward forward ->
                   forward.batch().buffer().remaining() + TRACE_BYTES * forward.traces().size();
               case PeerMessage.ForwardApplied applied -> applied.outcomes().buffer().remaining();
+              case PeerMessage.Visit visit -> visit.question().buffer().remaining();
+              case PeerMessage.Visited visited -> visited.answer().buffer().remaining();
               default -> 0;
             };
     PeerMessageWriter writer = new PeerMessageWriter(size);
@@ -184,6 +188,14 @@ final class PeerMessageWriter {
         text(nodeId);
       }
       case PeerMessage.Heard _ -> out.writeByte(HEARD);
+      case PeerMessage.Visit(PeerMessage.Bytes question) -> {
+        out.writeByte(VISIT);
+        rest(question);
+      }
+      case PeerMessage.Visited(PeerMessage.Bytes answer) -> {
+        out.writeByte(VISITED);
+        rest(answer);
+      }
       case PeerMessage.FetchSnapshot(UUID clusterId, long leastIndex) -> {
         out.writeByte(FETCH_SNAPSHOT);
         uuid(clusterId);

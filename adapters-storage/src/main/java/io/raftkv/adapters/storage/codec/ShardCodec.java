@@ -37,6 +37,7 @@ public final class ShardCodec {
   private static final byte ADOPT_DIRECTORY = 8;
   private static final byte COPY_LEASE = 9;
   private static final byte END_COPIES = 10;
+  private static final byte PLACE = 11;
 
   private static final int CONTENT_BYTES = 4 + 5 * Long.BYTES;
 
@@ -48,7 +49,7 @@ public final class ShardCodec {
         + switch (entry) {
           case ShardEntry.Holding(KeyRanges held, _) -> 8 + RangeCodec.size(held.parts());
           case ShardEntry.LastId _ -> 8;
-          case Shard shard -> 25 + RangeCodec.size(shard.range()) + size(shard.founders());
+          case Shard shard -> 25 + RangeCodec.size(shard.range()) + size(shard.replicas());
         };
   }
 
@@ -61,7 +62,7 @@ public final class ShardCodec {
       case Shard shard -> {
         out.put(SHARD).putLong(shard.id()).putLong(shard.attempt()).putLong(shard.sinceMillis());
         RangeCodec.encode(shard.range(), out.put((byte) shard.stage().code()));
-        encode(shard.founders(), out);
+        encode(shard.replicas(), out);
       }
     }
   }
@@ -85,7 +86,7 @@ public final class ShardCodec {
         long attempt = in.getLong();
         long since = in.getLong();
         Shard.Stage stage = stage(in);
-        yield new Shard(id, RangeCodec.decode(in), stage, attempt, since, founders(in));
+        yield new Shard(id, RangeCodec.decode(in), stage, attempt, since, replicas(in));
       }
       default -> throw new IllegalArgumentException("unknown entry about shards " + tag);
     };
@@ -104,9 +105,10 @@ public final class ShardCodec {
   static int size(ShardStep step) {
     return 1
         + switch (step) {
-          case ShardStep.Add(KeyRange range, var founders) ->
-              RangeCodec.size(range) + size(founders);
+          case ShardStep.Add(KeyRange range, var replicas) ->
+              RangeCodec.size(range) + size(replicas);
           case ShardStep.Advance _ -> 10;
+          case ShardStep.Place(_, var replicas) -> 8 + size(replicas);
           case ShardStep.Remove _ -> 8;
           case ShardStep.Release release -> 17 + RangeCodec.size(release.range());
           case ShardStep.Hold hold -> 25 + RangeCodec.size(hold.range());
@@ -130,17 +132,17 @@ public final class ShardCodec {
         };
   }
 
-  private static int size(Map<String, String> founders) {
+  private static int size(Map<String, String> replicas) {
     int size = 4;
-    for (Map.Entry<String, String> founder : founders.entrySet()) {
-      size += DirectoryCodec.size(founder.getKey()) + DirectoryCodec.size(founder.getValue());
+    for (Map.Entry<String, String> replica : replicas.entrySet()) {
+      size += DirectoryCodec.size(replica.getKey()) + DirectoryCodec.size(replica.getValue());
     }
     return size;
   }
 
-  private static void encode(Map<String, String> founders, ByteBuffer out) {
-    out.putInt(founders.size());
-    new TreeMap<>(founders)
+  private static void encode(Map<String, String> replicas, ByteBuffer out) {
+    out.putInt(replicas.size());
+    new TreeMap<>(replicas)
         .forEach(
             (name, address) -> {
               DirectoryCodec.put(name, out);
@@ -148,12 +150,12 @@ public final class ShardCodec {
             });
   }
 
-  private static Map<String, String> founders(ByteBuffer in) {
-    Map<String, String> founders = new TreeMap<>();
+  private static Map<String, String> replicas(ByteBuffer in) {
+    Map<String, String> replicas = new TreeMap<>();
     for (int i = in.getInt(); i > 0; i--) {
-      founders.put(DirectoryCodec.text(in), DirectoryCodec.text(in));
+      replicas.put(DirectoryCodec.text(in), DirectoryCodec.text(in));
     }
-    return founders;
+    return replicas;
   }
 
   private static int size(Arrival arrival) {
@@ -165,12 +167,13 @@ public final class ShardCodec {
 
   static void encode(ShardStep step, ByteBuffer out) {
     switch (step) {
-      case ShardStep.Add(KeyRange range, var founders) -> {
+      case ShardStep.Add(KeyRange range, var replicas) -> {
         RangeCodec.encode(range, out.put(ADD));
-        encode(founders, out);
+        encode(replicas, out);
       }
       case ShardStep.Advance(long id, Shard.Stage stage, boolean next) ->
           out.put(ADVANCE).putLong(id).put((byte) stage.code()).put((byte) (next ? 1 : 0));
+      case ShardStep.Place(long id, var replicas) -> encode(replicas, out.put(PLACE).putLong(id));
       case ShardStep.Remove(long id) -> out.put(REMOVE).putLong(id);
       case ShardStep.Release(long attempt, Move move, KeyRange range) -> {
         encode(move, out.put(RELEASE).putLong(attempt));
@@ -234,8 +237,9 @@ public final class ShardCodec {
   static ShardStep step(ByteBuffer in) {
     byte tag = in.get();
     return switch (tag) {
-      case ADD -> new ShardStep.Add(RangeCodec.decode(in), founders(in));
+      case ADD -> new ShardStep.Add(RangeCodec.decode(in), replicas(in));
       case ADVANCE -> new ShardStep.Advance(in.getLong(), stage(in), in.get() != 0);
+      case PLACE -> new ShardStep.Place(in.getLong(), replicas(in));
       case REMOVE -> new ShardStep.Remove(in.getLong());
       case RELEASE -> new ShardStep.Release(in.getLong(), move(in), RangeCodec.decode(in));
       case ADOPT -> {

@@ -49,7 +49,7 @@
  * precondition := 0 none | 1 exists | 2 absent | 3 version:i64 | 4 count:u8 revision:i64*
  * key      := length:u16 bytes | 0:u16 length:u32 bytes (longer keys, only in format 2)
  * value    := length:u32 bytes
- * shardStep := 1 range founders (add) | 2 shardId:u64 stage:u8 nextAttempt:u8 (advance)
+ * shardStep := 1 range replicas (add) | 2 shardId:u64 stage:u8 nextAttempt:u8 (advance)
  *           | 3 shardId:u64 (remove) | 4 attempt:u64 move range (release)
  *           | 5 attempt:u64 revision:u64 count:u32 (leaseId:u64 timeToLiveMillis:u64)*
  *               count:u32 arrival* (adopt)
@@ -58,9 +58,10 @@
  *           | 8 count:u32 directoryEntry* (adopt the directory)
  *           | 9 leaseId:u64 timeToLiveMillis:u64 (copy a lease)
  *           | 10 count:u32 (leaseId:u64 timeToLiveMillis:u64)* (end copies)
+ *           | 11 shardId:u64 replicas (place)
  * arrival  := key (0 | 1 value version:u64 createRevision:u64 modRevision:u64 deadlineMillis:i64
  *             leaseId:u64)
- * founders := count:u32 (node:text address:text)*
+ * replicas := count:u32 (node:text address:text)*
  * stage    := 0 filling | 1 serving | 2 returning | 3 ended
  * move     := shardId:u64 back:u8
  *
@@ -97,7 +98,7 @@
  *           | 5 namedRole | 6 user count:u8 role:text* | 7 tokenSecret:text (credentials are demanded)
  * shardEntry := 1 attempt:u64 count:u32 range* (the keys that the group serves)
  *           | 2 shardId:u64 (the last one) | 3 shardId:u64 attempt:u64 sinceMillis:i64 stage:u8 range
- *             founders
+ *             replicas
  * namedRole := name:text count:u16 permission*
  * permission := 1 read range | 2 write range | 3 both range
  * user     := id name:text passwordHash:text role scope flags:u8 (1 disabled, 2 loopback only)

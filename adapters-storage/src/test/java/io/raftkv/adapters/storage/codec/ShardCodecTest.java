@@ -29,16 +29,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The steps and entries of shards survive their encoding, and no beginning of one is taken. */
 final class ShardCodecTest {
   private static final KeyRange RANGE = new KeyRange(Key.of("a"), true, Key.of("b"), false);
-  private static final Map<String, String> FOUNDERS = Map.of("n1", "h:1", "n2", "h:2");
+  private static final Map<String, String> NODES = Map.of("n1", "h:1", "n2", "h:2");
   private static final User ANN =
       new User(new UUID(1, 2), "ann", "$", Role.WRITE, Scope.ALL, false, false, 0, 1, 1);
 
   static Stream<ShardStep> steps() {
     Arrival.LeaseCopy lease = new Arrival.LeaseCopy(7, 60_000);
     return Stream.of(
-        new ShardStep.Add(RANGE, FOUNDERS),
+        new ShardStep.Add(RANGE, NODES),
         new ShardStep.Advance(3, Shard.Stage.SERVING, true),
         new ShardStep.Remove(4),
+        new ShardStep.Place(3, NODES),
         new ShardStep.Release(6, new Move(3, true), RANGE),
         new ShardStep.Adopt(
             5,
@@ -74,7 +75,7 @@ final class ShardCodecTest {
         new ShardEntry.Holding(KeyRanges.ALL.without(RANGE), 3),
         new ShardEntry.Holding(KeyRanges.NONE, 0),
         new ShardEntry.LastId(4),
-        new Shard(4, RANGE, Shard.Stage.RETURNING, 2, 5, FOUNDERS));
+        new Shard(4, RANGE, Shard.Stage.RETURNING, 2, 5, NODES));
   }
 
   @ParameterizedTest

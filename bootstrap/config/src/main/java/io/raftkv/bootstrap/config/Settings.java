@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The settings of a server, except those of the write-ahead log, the cache and the backups, which
- * have classes of their own.
+ * The settings of a server, except those of shards, the write-ahead log, the cache and the backups,
+ * which have classes of their own.
  */
 public final class Settings {
   private static final SettingTable TABLE = new SettingTable();
@@ -388,6 +388,7 @@ public final class Settings {
 
   /** Returns all settings, those of other classes too, in the order of the help. */
   public static List<Setting<?>> all() {
-    return SettingTable.merged(TABLE, WalSettings.TABLE, CacheSettings.TABLE, BackupSettings.TABLE);
+    return SettingTable.merged(
+        TABLE, ShardSettings.TABLE, WalSettings.TABLE, CacheSettings.TABLE, BackupSettings.TABLE);
   }
 }

@@ -4,6 +4,7 @@ import io.raftkv.domain.shard.Arrival;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.TreeSet;
 
 /** Words for the steps of shards. */
 final class ShardText {
@@ -14,6 +15,7 @@ final class ShardText {
     return switch (step) {
       case ShardStep.Add _ -> "add";
       case ShardStep.Advance _ -> "advance";
+      case ShardStep.Place _ -> "place";
       case ShardStep.Remove _ -> "remove";
       case ShardStep.Release _ -> "release";
       case ShardStep.Adopt _ -> "adopt";
@@ -31,6 +33,8 @@ final class ShardText {
       case ShardStep.Add(var range, _) -> TextRecords.range(range);
       case ShardStep.Advance(long id, var stage, _) ->
           "shard=" + id + " stage=" + stage.name().toLowerCase(Locale.ROOT);
+      case ShardStep.Place(long id, var replicas) ->
+          "shard=" + id + " nodes=" + String.join(",", new TreeSet<>(replicas.keySet()));
       case ShardStep.Remove(long id) -> "shard=" + id;
       case ShardStep.Release release -> TextRecords.range(release.range());
       case ShardStep.Adopt adopt ->

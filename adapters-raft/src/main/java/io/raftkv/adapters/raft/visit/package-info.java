@@ -1,0 +1,2 @@
+/** How the questions about shards and their answers travel between nodes. */
+package io.raftkv.adapters.raft.visit;

@@ -1,0 +1,21 @@
+package io.raftkv.application.visit;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** The other nodes of the cluster, as a node sees them that needs their help. Thread-safe. */
+@FunctionalInterface
+public interface Neighbours {
+  /** The neighbours of a node that is alone. */
+  Neighbours NONE =
+      (_, _, _) ->
+          CompletableFuture.completedFuture(new VisitReply.Lost(false, "there is no other node"));
+
+  /**
+   * Asks the node at the address. Does not block.
+   *
+   * @param address where other nodes reach the node, {@code host:port}
+   * @return the answer; {@link VisitReply.Lost} if none comes in time
+   */
+  CompletableFuture<VisitReply> ask(String address, Visit visit, Duration deadline);
+}

@@ -1,0 +1,22 @@
+package io.raftkv.application.visit;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.domain.access.Authority;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a group has to know of the caller of a request. The caller was admitted before.
+ *
+ * @param authority what the caller's writes carry; null if the server requires no credentials
+ * @param directoryRevision the revision of the directory by which the caller was judged
+ */
+public record Sender(@Nullable Authority authority, long directoryRevision, RequestTrace trace) {
+  /** Returns what the groups know of the caller. */
+  public static Sender of(Caller caller) {
+    return new Sender(
+        caller instanceof Caller.Known known ? known.authority() : null,
+        caller.directoryRevision(),
+        caller.origin().trace());
+  }
+}

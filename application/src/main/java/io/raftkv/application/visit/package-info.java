@@ -1,0 +1,6 @@
+/**
+ * What a node asks another one about keys that it does not have itself. Nodes of other versions
+ * must understand these records, so a record only ever gets new components at its end, and they
+ * must do without a value.
+ */
+package io.raftkv.application.visit;
