@@ -79,10 +79,11 @@ final class LocalShards implements ShardGroups, AutoCloseable {
 
   /** Opens the groups of new shards, and forgets those that have ended. */
   private void look() {
-    logs.values().forEach(LaggingLog::catchUp);
     if (!hasShards) {
+      logs.values().forEach(LaggingLog::catchUp);
       return;
     }
+    Objects.requireNonNull(logs.get(FIRST)).catchUp(); // the other node writes to it, too
     var shards = first().stateMachine().territory().shards();
     shards.forEach(
         shard -> groups.computeIfAbsent(shard.id(), id -> open(id, LaggingLog.UP_TO_DATE)));

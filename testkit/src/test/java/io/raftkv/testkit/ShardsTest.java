@@ -14,7 +14,6 @@ import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadReply;
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Snapshot;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.shard.LeaseCopies;
@@ -38,9 +37,17 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One store over several groups, while keys move between them. */
+@ParameterizedClass(name = "at a node without shards: {0}")
+@ValueSource(booleans = {false, true})
 final class ShardsTest extends ShardsTestCase {
+  ShardsTest(boolean isDistant) {
+    super(isDistant);
+  }
+
   private List<String> list(PageQuery query) {
     return assertInstanceOf(PageReply.Page.class, store().scan(query).join()).entries().stream()
         .map(KeyEntry::key)
@@ -81,15 +88,7 @@ final class ShardsTest extends ShardsTestCase {
     put(store(), "m/3", "new");
     assertInstanceOf(
         ReadReply.Found.class, store().get(Key.of("m/3"), ReadConsistency.LINEARIZABLE).join());
-    assertEquals(
-        new WriteReply.Refused(Refusal.SEVERAL_SHARDS),
-        store()
-            .batch(
-                List.of(
-                    new Command.Delete(Key.of("a"), Precondition.NONE),
-                    new Command.Delete(Key.of("m/1"), Precondition.NONE)),
-                null)
-            .join());
+
     RangeDeletionReply.Done done =
         assertInstanceOf(
             RangeDeletionReply.Done.class,

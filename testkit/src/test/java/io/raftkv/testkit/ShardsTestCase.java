@@ -15,7 +15,6 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.StateMachine;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +83,7 @@ abstract class ShardsTestCase {
     return Objects.requireNonNull(groups.of(shard)).stateMachine();
   }
 
-  private Outcome step(ShardStep step) {
+  Outcome step(ShardStep step) {
     return assertInstanceOf(
             WriteReply.Applied.class,
             groups.first().commit().submit(new Command.ForShards(step)).join())
@@ -92,21 +91,39 @@ abstract class ShardsTestCase {
   }
 
   long split() throws InterruptedException {
+    return split(MOVED);
+  }
+
+  long split(KeyRange range) throws InterruptedException {
     long id =
         assertInstanceOf(
-                Outcome.ShardStepDone.class, step(new ShardStep.Add(MOVED, Map.of("n1", "host:1"))))
+                Outcome.ShardStepDone.class, step(new ShardStep.Add(range, Map.of("n1", "host:1"))))
             .number();
     await("the group is open", () -> groups.of(id) != null);
-    while (mover.shards().getLast().stage() != Shard.Stage.SERVING) {
-      mover.look();
-    }
+    awaitMove(id);
     return id;
   }
 
   void merge(long id) throws InterruptedException {
-    step(new ShardStep.Advance(id, Shard.Stage.RETURNING, false));
-    while (mover.shards().getLast().isLive()) {
+    merge(id, 0);
+  }
+
+  void merge(long id, long into) throws InterruptedException {
+    assertInstanceOf(Outcome.ShardStepDone.class, step(new ShardStep.Merge(id, into)));
+    awaitMove(id);
+  }
+
+  private void awaitMove(long id) throws InterruptedException {
+    while (groups.map().isBusy(id)) {
       mover.look();
+      LockSupport.parkNanos(1_000_000);
     }
+    await(
+        "all nodes know of the move",
+        () -> !asked.map().isBusy(id) && asked.map().all().equals(groups.map().all()));
+  }
+
+  static KeyRange range(String from, String to) {
+    return new KeyRange(Key.of(from), true, Key.of(to), false);
   }
 }

@@ -250,7 +250,7 @@ final class KvStoreServiceTest {
   }
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SEVERAL_SHARDS") // not the log's
+  @EnumSource
   void refusedWriteGetsTheRightStatusAndRetryAfter(Refusal why) {
     served.log.answer = new AppendReply.Refused(why);
     StatusRuntimeException fault = fault(() -> put("a", "1"));

@@ -45,10 +45,12 @@ public enum Refusal {
   UPGRADING,
   /** The command is larger than a log entry may be. */
   TOO_LARGE,
-  /** The keys are moving to another group, or have moved. The request can find them there. */
+  /**
+   * The keys are moving to another group, have moved, or are claimed by a transaction over several
+   * shards.
+   */
   MOVED,
-  /** The keys are in several shards, and the request can only be done within one. */
-  SEVERAL_SHARDS,
+
   /** The node is shutting down. */
   SHUTTING_DOWN
 }

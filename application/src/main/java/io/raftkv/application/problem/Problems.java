@@ -57,12 +57,11 @@ public final class Problems {
               Kind.TOO_LARGE,
               "request_too_large",
               "the write is larger than a log entry may be; split it");
-      case SEVERAL_SHARDS ->
-          invalid(
-              "several_shards",
-              "the keys are in several shards, and this can only be done within one; GET"
-                  + " /cluster/shards lists them");
-      case MOVED -> unavailable("keys_moving", "the keys are moving to another shard; retry");
+
+      case MOVED ->
+          unavailable(
+              "keys_moving",
+              "the keys are moving to another shard, or wait for a transaction; retry");
       case SHUTTING_DOWN -> unavailable("shutting_down", "this node stops; use another one");
     };
   }

@@ -2,6 +2,7 @@ package io.raftkv.application.service;
 
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.state.StateMachine;
 import java.time.InstantSource;
 import java.util.List;
@@ -68,7 +69,7 @@ public final class Expiry {
         ? reply
         : reply.thenCompose(
             ended ->
-                ended instanceof WriteReply.Applied
+                ended instanceof WriteReply.Applied(Outcome.Expired gone) && gone.keys() > 0
                     ? propose()
                     : CompletableFuture.completedFuture(null));
   }

@@ -207,7 +207,11 @@ public final class LeaseClock implements LeaseTimes, ChangeListener {
         log.apply(new Command.EndLeases(began, leases))
             .whenComplete(
                 (reply, _) -> {
-                  boolean applied = reply instanceof WriteReply.Applied;
+                  // A lease stays for now if a transaction over several shards has claimed its
+                  // keys.
+                  boolean applied =
+                      reply instanceof WriteReply.Applied(Outcome.LeasesEnded all)
+                          && all.leases() == leases.size();
                   if (reply instanceof WriteReply.Applied(Outcome.LeasesEnded ended)) {
                     expired.add(ended.leases());
                   }

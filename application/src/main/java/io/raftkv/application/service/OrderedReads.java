@@ -8,9 +8,11 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.KeyNeed;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.ChosenPath;
 import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.StateMachine;
+import io.raftkv.domain.state.Territory;
 import io.raftkv.domain.state.View;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -38,8 +40,10 @@ final class OrderedReads {
                         new OrderedTxnReply.Failed(new WriteReply.Refused(reached.refusal()))));
   }
 
-  private static boolean holds(StateMachine stateMachine, KeyNeed need) {
-    return stateMachine.territory().holds(List.of(need.range()));
+  /** Returns whether the group serves all keys of the transaction, and none is claimed. */
+  private static boolean isFree(Territory territory, OrderedTransaction transaction) {
+    List<KeyRange> ranges = transaction.needs().map(KeyNeed::range).toList();
+    return territory.holds(ranges) && territory.claims().pending(ranges).isEmpty();
   }
 
   private static @Nullable OrderedTxnReply read(
@@ -50,15 +54,21 @@ final class OrderedReads {
     while (true) {
       View view = stateMachine.view();
       KeySpace keySpace = stateMachine.keySpace(); // read after the view: an install may replace it
+      if (!stateMachine.territory().isUndivided()) {
+        if (!isFree(stateMachine.territory(), transaction)) {
+          return new OrderedTxnReply.Failed(new WriteReply.Refused(Refusal.MOVED));
+        }
+        if (stateMachine.view().revision() != view.revision()) {
+          continue; // a claim may have been settled meanwhile
+        }
+      }
       ChosenPath path = ChosenPath.of(conditions, keySpace, view.revision(), visitsAtMost);
       if (path.hasTooManyKeys()) {
         return null;
       }
       Outcome.OrderedTxnApplied chosen =
           new Outcome.OrderedTxnApplied(view.revision(), path.decisions(), List.of());
-      if (!transaction.needs().allMatch(need -> holds(stateMachine, need))) {
-        return new OrderedTxnReply.Failed(new WriteReply.Refused(Refusal.MOVED));
-      }
+
       OrderedTxnReply reply = OrderedResults.of(transaction, chosen, keySpace, visitsAtMost);
       if (keySpace.floor() <= view.revision()) {
         return reply instanceof OrderedTxnReply.Unread // since the values are too large

@@ -12,7 +12,6 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.KeySpace;
-import io.raftkv.domain.state.StateMachine;
 import io.raftkv.domain.state.VersionedValue;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -66,17 +65,14 @@ final class OrderedResults {
   /** Collects the results as soon as this node can read them. */
   static CompletableFuture<OrderedTxnReply> reply(
       ReplicatedStore store,
-      StateMachine stateMachine,
+      TxnReads reads,
       OrderedTransaction transaction,
       Outcome.OrderedTxnApplied applied) {
     return hasReads(transaction)
         ? store
             .whenReadable(ReadConsistency.LINEARIZABLE) // a follower may lag behind
             .thenCompose(
-                reached ->
-                    reached.refusal() == null
-                        ? collect(most -> of(transaction, applied, stateMachine.keySpace(), most))
-                        : CompletableFuture.completedFuture(unread(applied, "a read failed")))
+                reached -> collect(most -> of(transaction, applied, reads.keySpace(reached), most)))
         : CompletableFuture.completedFuture(withoutReads(transaction, applied));
   }
 
@@ -116,14 +112,20 @@ final class OrderedResults {
   /**
    * Collects the results from a state that has applied the transaction.
    *
+   * @param keySpace null if the keys cannot be read
    * @param visitsAtMost the greatest number of keys to visit in ranges
    * @return null if there are more keys
    */
   static @Nullable OrderedTxnReply of(
       OrderedTransaction transaction,
       Outcome.OrderedTxnApplied applied,
-      KeySpace keySpace,
+      @Nullable KeySpace keySpace,
       int visitsAtMost) {
+    if (keySpace == null) {
+      return hasReads(transaction)
+          ? unread(applied, "a read failed")
+          : withoutReads(transaction, applied);
+    }
     OrderedResults results =
         new OrderedResults(keySpace, applied, visitsAtMost, transaction.readBytes());
     Chosen chosen = results.chosen(transaction);

@@ -32,7 +32,9 @@ final class PageScan {
       KeySpace keySpace = counter.keySpace();
       long revision = query.revision() == 0 ? view.revision() : query.revision();
       if (revision > view.revision()) {
-        return new ReadFailure.NotYet(view.revision());
+        return stateMachine.territory().holds(query.ranges())
+            ? new ReadFailure.NotYet(view.revision())
+            : new ReadFailure.Refused(Refusal.MOVED);
       }
       PageScan page = new PageScan(query);
       List<KeyRange> ranges = query.reverse() ? query.ranges().reversed() : query.ranges();

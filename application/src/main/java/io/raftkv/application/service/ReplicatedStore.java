@@ -30,11 +30,10 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.state.Footprint;
-import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.VersionedValue;
 import io.raftkv.domain.state.View;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -50,12 +49,10 @@ public final class ReplicatedStore implements KeyValueStore {
   private static final CompletableFuture<ReadBarrier.Reached> RECOVERING =
       CompletableFuture.completedFuture(new ReadBarrier.Reached(Refusal.RECOVERING));
 
-  private static final ReadFailure MOVED = new ReadFailure.Refused(Refusal.MOVED);
-
   private final GroupCommit groupCommit;
   private final ReadGate readGate;
   private final StateMachine stateMachine;
-  private final PointReadCache cache;
+  private final PointReads points;
   private final InstantSource clock;
   private final Deadlines deadlines;
   private final Quota quota;
@@ -64,7 +61,7 @@ public final class ReplicatedStore implements KeyValueStore {
   private final ReplicatedStore base; // this store, or the one that this store is a view of
   private final @Nullable Authority authority;
   private final @Nullable RequestTrace trace;
-  private final boolean onlyRecalls;
+
   private volatile boolean open;
 
   /**
@@ -99,7 +96,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.groupCommit = groupCommit;
     this.readGate = readGate;
     this.stateMachine = stateMachine;
-    this.cache = cache;
+    this.points = new PointReads(stateMachine, cache);
     this.clock = clock;
     this.deadlines = new Deadlines(clock);
     this.quota = new Quota(stateMachine, quotaBytes);
@@ -110,18 +107,14 @@ public final class ReplicatedStore implements KeyValueStore {
     this.base = this;
     this.authority = null;
     this.trace = null;
-    this.onlyRecalls = false;
   }
 
   private ReplicatedStore(
-      ReplicatedStore base,
-      @Nullable Authority authority,
-      @Nullable RequestTrace trace,
-      boolean onlyRecalls) {
+      ReplicatedStore base, @Nullable Authority authority, @Nullable RequestTrace trace) {
     this.groupCommit = base.groupCommit;
     this.readGate = base.readGate;
     this.stateMachine = base.stateMachine;
-    this.cache = base.cache;
+    this.points = base.points;
     this.clock = base.clock;
     this.deadlines = base.deadlines;
     this.quota = base.quota;
@@ -130,7 +123,6 @@ public final class ReplicatedStore implements KeyValueStore {
     this.base = base;
     this.authority = authority;
     this.trace = trace;
-    this.onlyRecalls = onlyRecalls;
   }
 
   /** Sets the memory that keys and remembered requests may use from now on. */
@@ -162,12 +154,12 @@ public final class ReplicatedStore implements KeyValueStore {
   public ReplicatedStore forSender(Sender sender) {
     return sender.authority() == null && !sender.trace().isFromClient()
         ? base
-        : new ReplicatedStore(base, sender.authority(), sender.trace(), false);
+        : new ReplicatedStore(base, sender.authority(), sender.trace());
   }
 
-  /** Returns a view that answers only the writes that this node has applied before. */
-  public ReplicatedStore memory() {
-    return new ReplicatedStore(base, authority, trace, true);
+  /** Returns the memory that the keys may still take, in bytes. */
+  public long roomBytes() {
+    return Math.max(0, quota.bytes() - quota.used());
   }
 
   CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {
@@ -176,11 +168,7 @@ public final class ReplicatedStore implements KeyValueStore {
     }
     Command once = id == null ? command : new Command.Once(id, command);
     Command sent = authority == null ? once : new Command.SentBy(authority, once);
-    if (onlyRecalls) {
-      Outcome before = stateMachine.recall(sent);
-      return CompletableFuture.completedFuture(
-          before == null ? new WriteReply.Refused(Refusal.MOVED) : new WriteReply.Applied(before));
-    }
+
     if (!quota.hasRoomFor(command)) {
       counts.refusedForRoom.increment();
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.STORE_FULL));
@@ -194,6 +182,19 @@ public final class ReplicatedStore implements KeyValueStore {
 
   CompletableFuture<ReadBarrier.Reached> whenReadable(ReadConsistency consistency) {
     return isOpen() ? readGate.whenReadable(consistency) : RECOVERING;
+  }
+
+  /** Works as {@link #whenReadable}, and also waits for transactions over several shards. */
+  private CompletableFuture<ReadBarrier.Reached> whenSettled(
+      ReadConsistency consistency, List<KeyRange> ranges) {
+    CompletableFuture<ReadBarrier.Reached> barrier = whenReadable(consistency);
+    return consistency == ReadConsistency.STALE
+        ? barrier
+        : barrier.thenCompose(
+            reached ->
+                reached.refusal() != null || stateMachine.territory().claims().isQuiet()
+                    ? barrier
+                    : new ClaimWait(stateMachine, ranges, groupCommit.deadline()).begin());
   }
 
   @Override
@@ -217,14 +218,19 @@ public final class ReplicatedStore implements KeyValueStore {
 
   @Override
   public CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id) {
-    Command.Txn command = transaction.command();
+    TxnReads reads = new TxnReads(stateMachine, transaction::reads);
+    Command.Txn command = reads.namedIn(transaction.command());
     return submit(command, id)
         .thenCompose(
             reply -> {
               if (reply instanceof WriteReply.Applied(Outcome.TxnApplied applied)) {
                 counts.add(applied.succeeded() ? command.then() : command.otherwise());
-                return new TxnResults(this, transaction.chosen(applied.succeeded()), applied)
-                    .reply();
+                TxnResults results = new TxnResults(transaction, applied);
+                counts.gets.add(results.reads());
+                return results.reads() == 0
+                    ? CompletableFuture.completedFuture(results.reply(null))
+                    : whenReadable(ReadConsistency.LINEARIZABLE)
+                        .thenApply(reached -> results.reply(reads.keySpace(reached)));
               }
               return CompletableFuture.completedFuture(new TxnReply.Failed(reply));
             });
@@ -240,13 +246,14 @@ public final class ReplicatedStore implements KeyValueStore {
     if (transaction.onlyReads()) {
       return OrderedReads.reply(this, stateMachine, transaction);
     }
-    Branches branches = OrderedPlan.branches(transaction);
+    TxnReads reads = new TxnReads(stateMachine, transaction::reads);
+    Branches branches = reads.namedIn(OrderedPlan.branches(transaction));
     return submit(new Command.OrderedTxn(branches, OrderedTransaction.KEYS_MAX), id)
         .thenCompose(
             reply -> {
               if (reply instanceof WriteReply.Applied(Outcome.OrderedTxnApplied applied)) {
                 counts.add(branches, applied);
-                return OrderedResults.reply(this, stateMachine, transaction, applied);
+                return OrderedResults.reply(this, reads, transaction, applied);
               }
               return CompletableFuture.completedFuture(new OrderedTxnReply.Failed(reply));
             });
@@ -300,28 +307,12 @@ public final class ReplicatedStore implements KeyValueStore {
   @Override
   public CompletableFuture<ReadReply> get(Key key, ReadConsistency consistency) {
     counts.gets.increment();
-    return whenReadable(consistency)
+    return whenSettled(consistency, List.of(KeyRange.of(key)))
         .thenApply(
             reached ->
                 reached.refusal() == null
-                    ? newest(key)
+                    ? points.newest(key)
                     : new ReadFailure.Refused(reached.refusal()));
-  }
-
-  private ReadReply newest(Key key) {
-    while (true) {
-      View view = stateMachine.view();
-      KeySpace keySpace = stateMachine.keySpace(); // read after the view: an install may replace it
-      VersionedValue newest = cache.get(key, keySpace::newest);
-      VersionedValue versioned = newest == null ? null : newest.at(view.revision());
-      if (!stateMachine.territory().holds(key)) {
-        return MOVED;
-      }
-      if (keySpace.floor() <= view.revision()) {
-        return replyOf(versioned, view);
-      }
-      // Compaction has passed this view, so a newer view exists already.
-    }
   }
 
   @Override
@@ -331,34 +322,13 @@ public final class ReplicatedStore implements KeyValueStore {
         .thenApply(
             reached ->
                 reached.refusal() == null
-                    ? versionAt(key, revision)
+                    ? points.versionAt(key, revision)
                     : new ReadFailure.Refused(reached.refusal()));
-  }
-
-  private ReadReply versionAt(Key key, long revision) {
-    View view = stateMachine.view();
-    KeySpace keySpace = stateMachine.keySpace();
-    if (revision > view.revision()) {
-      return new ReadFailure.NotYet(view.revision());
-    }
-    VersionedValue newest = keySpace.newest(key);
-    VersionedValue versioned = newest == null ? null : newest.at(revision);
-    long floor = keySpace.floor();
-    if (!stateMachine.territory().holds(key)) {
-      return MOVED;
-    }
-    return revision < floor ? new ReadFailure.Compacted(floor) : replyOf(versioned, view);
-  }
-
-  private static ReadReply replyOf(@Nullable VersionedValue versioned, View view) {
-    return versioned == null || versioned.isTombstone()
-        ? new ReadReply.NotFound(view.revision())
-        : new ReadReply.Found(versioned, view.revision());
   }
 
   @Override
   public CompletableFuture<PageReply> scan(PageQuery query) {
-    return whenReadable(query.consistency())
+    return whenSettled(query.consistency(), query.revision() == 0 ? query.ranges() : List.of())
         .thenApply(
             reached ->
                 reached.refusal() == null
@@ -389,6 +359,6 @@ public final class ReplicatedStore implements KeyValueStore {
         view.revision(),
         view.appliedIndex(),
         view.hash().hex(),
-        cache.statistics());
+        points.cache().statistics());
   }
 }

@@ -1,19 +1,17 @@
 package io.raftkv.application.service;
 
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.ReadFailure;
-import io.raftkv.application.api.ReadReply;
+import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.Transaction.Operation;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.VersionedValue;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the results of a transaction that has been applied. The reads use the revision that the
@@ -23,32 +21,25 @@ final class TxnResults {
   /** The greatest size of all values together, in bytes. A single value may be larger. */
   private static final long READ_BYTES_MAX = 3L << 20;
 
-  private final KeyValueStore store;
   private final List<Operation> operations;
   private final Outcome.TxnApplied applied;
 
-  TxnResults(KeyValueStore store, List<Operation> operations, Outcome.TxnApplied applied) {
-    this.store = store;
-    this.operations = operations;
+  TxnResults(Transaction transaction, Outcome.TxnApplied applied) {
+    this.operations = transaction.chosen(applied.succeeded());
     this.applied = applied;
   }
 
-  CompletableFuture<TxnReply> reply() {
-    List<CompletableFuture<ReadReply>> reads = new ArrayList<>();
-    for (Operation operation : operations) {
-      if (operation instanceof Operation.Read(Key key)) {
-        reads.add(store.getAt(key, applied.revision(), ReadConsistency.LINEARIZABLE));
-      }
-    }
-    return CompletableFuture.allOf(reads.toArray(CompletableFuture[]::new))
-        .thenApply(_ -> reply(reads.stream().map(CompletableFuture::join).iterator()));
+  /** Returns the number of keys to read. */
+  int reads() {
+    return operations.size() - applied.effects().size();
   }
 
   private TxnReply unread(String reason) {
     return new TxnReply.Unread(applied.revision(), reason);
   }
 
-  private TxnReply reply(Iterator<ReadReply> reads) {
+  /** Collects the results from keys that have the transaction; null if there are none to be had. */
+  TxnReply reply(@Nullable KeySpace keySpace) {
     long bytes = 0;
     List<TxnReply.Result> results = new ArrayList<>(operations.size());
     Iterator<Outcome.Effect> effects = applied.effects().iterator();
@@ -58,21 +49,18 @@ final class TxnResults {
             results.add(new TxnReply.Result.Put(effects.next().version()));
         case Operation.Write(Command.Delete _) ->
             results.add(new TxnReply.Result.Deleted(effects.next().existed()));
-        case Operation.Read _ -> {
-          switch (reads.next()) {
-            case ReadReply.Found(VersionedValue found, long _) -> {
-              bytes += found.value().size();
-              if (bytes > READ_BYTES_MAX && bytes > found.value().size()) {
-                return unread(
-                    "they have more than " + READ_BYTES_MAX + " bytes; read the keys again");
-              }
-              results.add(new TxnReply.Result.Read(found));
-            }
-            case ReadReply.NotFound _ -> results.add(new TxnReply.Result.Read(null));
-            case ReadFailure _ -> {
-              return unread("a read failed; read the keys again");
-            }
+        case Operation.Read(Key key) -> {
+          VersionedValue newest = keySpace == null ? null : keySpace.newest(key);
+          VersionedValue then = newest == null ? null : newest.at(applied.revision());
+          if (keySpace == null || keySpace.floor() > applied.revision()) {
+            return unread("a read failed; read the keys again");
           }
+          VersionedValue found = then == null || then.isTombstone() ? null : then;
+          bytes += found == null ? 0 : found.value().size();
+          if (found != null && bytes > READ_BYTES_MAX && bytes > found.value().size()) {
+            return unread("they have more than " + READ_BYTES_MAX + " bytes; read the keys again");
+          }
+          results.add(new TxnReply.Result.Read(found));
         }
       }
     }

@@ -2,14 +2,12 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.visit.Visit;
-import io.raftkv.application.visit.VisitReply;
-import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.access.DirectoryEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.state.StateImage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,7 +28,7 @@ public final class DirectorySpread {
     for (Shard shard : Part.live(groups)) {
       Group group = groups.of(shard.id());
       if (group != null && group.replication().cluster().leadership().isLeader()) {
-        var _ = tell(group);
+        var _ = tell(new LocalPlace(groups, shard.id(), group));
       }
     }
   }
@@ -43,45 +41,34 @@ public final class DirectorySpread {
   public CompletableFuture<Boolean> tellAll() {
     CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
     for (Shard shard : Part.live(groups)) {
-      Group group = groups.of(shard.id());
-      CompletableFuture<Boolean> told =
-          group != null
-              ? tell(group)
-              : shard.attempt() == 0 // it gets the directory before its first key
-                  ? CompletableFuture.completedFuture(true)
-                  : tell(shard);
-      all = all.thenCombine(told, Boolean::logicalAnd);
+      if (shard.attempt() > 0) { // else it gets the directory before its first key
+        all = all.thenCombine(tell(Part.own(shard, groups)), Boolean::logicalAnd);
+      }
     }
     return all;
   }
 
-  private CompletableFuture<Boolean> tell(Shard shard) {
-    AccessDirectory directory = groups.first().stateMachine().directory();
-    long revision = directory.revision();
-    return groups
-        .distant()
-        .ask(shard, new Visit.Obey(directory.entries()), true)
-        .thenApply(reply -> reply instanceof VisitReply.Obeys(long known) && known >= revision);
-  }
-
   /** Makes the group know the directory as this node does, and returns whether it does now. */
-  CompletableFuture<Boolean> tell(Group group) {
-    AccessDirectory directory = groups.first().stateMachine().directory();
-    long revision = directory.revision();
-    return revision <= group.stateMachine().directory().revision()
-        ? CompletableFuture.completedFuture(true)
-        : obey(group, directory.entries()).thenApply(known -> known >= revision);
-  }
-
-  /** Gives the group a directory, and returns the revision that it knows then; -1 if it failed. */
-  static CompletableFuture<Long> obey(Group group, List<DirectoryEntry> directory) {
-    return group
-        .commit()
-        .submit(new Command.ForShards(new ShardStep.AdoptDirectory(directory)))
+  CompletableFuture<Boolean> tell(Place place) {
+    long revision = groups.first().stateMachine().directory().revision();
+    if (revision == 0
+        || (place instanceof LocalPlace(_, _, Group group)
+            && group.stateMachine().directory().revision() >= revision)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    // Only an image shows the directory of one moment, and the apply thread must not wait for one.
+    return CompletableFuture.supplyAsync(this::directory, groups.waiting())
+        .thenCompose(
+            entries -> place.submit(new Command.ForShards(new ShardStep.AdoptDirectory(entries))))
         .thenApply(
             reply ->
                 reply instanceof WriteReply.Applied(Outcome.ShardStepDone done)
-                    ? done.number()
-                    : -1L);
+                    && done.number() >= revision);
+  }
+
+  private List<DirectoryEntry> directory() {
+    try (StateImage image = groups.first().image()) {
+      return image.directory();
+    }
   }
 }

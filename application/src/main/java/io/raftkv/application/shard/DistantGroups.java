@@ -1,6 +1,11 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.Cluster;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.visit.Neighbours;
+import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.SurveyReply;
 import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.shard.Shard;
@@ -8,9 +13,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /** The way to the groups in which this node takes no part. Thread-safe; does not block. */
@@ -18,13 +25,26 @@ public final class DistantGroups {
   /** The longest time to wait for one node if another one can answer as well. */
   private static final Duration ATTEMPT = Duration.ofSeconds(1);
 
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  /** The time for which a node that gave no answer is asked last. */
+  private static final Duration SHUNNED = Duration.ofSeconds(3);
+
+  /** The refusals that say something about one node, and nothing about its group. */
+  private static final Set<Refusal> OF_ONE_NODE =
+      Set.of(
+          Refusal.NO_LEADER,
+          Refusal.RECOVERING,
+          Refusal.REMOVED,
+          Refusal.DIVERGED,
+          Refusal.OUTDATED,
+          Refusal.LOG_FAILED,
+          Refusal.SHUTTING_DOWN);
 
   private final ShardGroups groups;
   private final String nodeId;
   private final Neighbours neighbours;
-  private final Map<Long, String> preferred = new ConcurrentHashMap<>();
-  private final Map<Long, VisitReply.Description> descriptions = new ConcurrentHashMap<>();
+  private final Survey survey;
+  private final Map<String, Long> silentNanos = new ConcurrentHashMap<>(); // by address
+  private final LongAdder forwarded = new LongAdder();
 
   /**
    * Creates the way from this node.
@@ -35,36 +55,58 @@ public final class DistantGroups {
     this.groups = groups;
     this.nodeId = nodeId;
     this.neighbours = neighbours;
+    this.survey = new Survey(groups);
+  }
+
+  /** Returns the id of this node. */
+  String nodeId() {
+    return nodeId;
+  }
+
+  /** Returns what this node knows of the groups. */
+  public Survey survey() {
+    return survey;
+  }
+
+  /** Returns the number of clients' requests that this node has sent to others. */
+  public long forwarded() {
+    return forwarded.sum();
   }
 
   /**
    * Asks one of the nodes that have the shard.
    *
    * @param repeatable whether the question may be asked twice
-   * @return the answer; {@link VisitReply.Absent} if the shard seems to have moved to other nodes
+   * @return the answer; {@link VisitReply.Absent} if no node has the shard
    */
   CompletableFuture<VisitReply> ask(Shard shard, Visit.Question question, boolean repeatable) {
-    long end = System.nanoTime() + groups.first().commit().deadline().toNanos();
-    return new Inquiry(new Visit(shard.id(), question), repeatable, end).run(nodes(shard));
-  }
-
-  /** Returns the nodes that have the shard, beginning with the one that leads its group. */
-  private List<Map.Entry<String, String>> nodes(Shard shard) {
-    List<Map.Entry<String, String>> nodes = new ArrayList<>();
-    String first = preferred.get(shard.id());
-    for (Map.Entry<String, String> node : shard.replicas().entrySet()) {
-      if (node.getKey().equals(first)) {
-        nodes.addFirst(node);
-      } else if (!node.getKey().equals(nodeId)) {
-        nodes.add(node);
-      }
+    if (question instanceof Visit.Request) {
+      forwarded.increment();
     }
-    return nodes;
+    return new Inquiry(shard, question, repeatable).run();
   }
 
-  /** Returns the addresses of the nodes that have the shard, the best one first. */
+  /** Returns the addresses of the other nodes that are to have the shard, the best one first. */
   List<String> addresses(Shard shard) {
-    return nodes(shard).stream().map(Map.Entry::getValue).toList();
+    SurveyReply.Description known = survey.description(shard);
+    List<String> nodes = new ArrayList<>();
+    List<String> silent = new ArrayList<>();
+    shard
+        .replicas()
+        .forEach(
+            (id, address) -> {
+              if (id.equals(nodeId)) {
+                return;
+              }
+              Long since = silentNanos.get(address);
+              if (since != null && System.nanoTime() - since < SHUNNED.toNanos()) {
+                silent.add(address);
+              } else {
+                nodes.add(known != null && id.equals(known.leaderId()) ? 0 : nodes.size(), address);
+              }
+            });
+    nodes.addAll(silent);
+    return nodes;
   }
 
   /** Asks this node, and no other one. */
@@ -73,106 +115,90 @@ public final class DistantGroups {
     return neighbours.ask(address, new Visit(shard.id(), question), deadline);
   }
 
-  /** Returns the reply once this node knows the directory that the distant group knew. */
-  <T> CompletableFuture<T> obeying(VisitReply reply, T known) {
-    long revision =
-        switch (reply) {
-          case VisitReply.Found(var _, long directory) -> directory;
-          case VisitReply.Listed(var _, long directory) -> directory;
-          default -> 0;
-        };
-    return LocalPlace.obeying(groups, revision, known);
-  }
-
-  /** Returns what is known of the group's size and leader; null if nothing is. */
-  VisitReply.@Nullable Description description(Shard shard) {
-    return descriptions.get(shard.id());
-  }
-
-  /** Asks for the sizes and leaders of the distant groups. Call this method every other second. */
-  public void look() {
-    List<Shard> shards = groups.first().stateMachine().territory().shards();
-    descriptions.keySet().removeIf(id -> shards.stream().noneMatch(shard -> shard.id() == id));
-    for (Shard shard : shards) {
-      if (groups.of(shard.id()) == null && !nodes(shard).isEmpty()) {
-        var _ =
-            ask(shard, new Visit.Describe(), true)
-                .thenAccept(
-                    reply -> {
-                      if (reply instanceof VisitReply.Description now) {
-                        descriptions.put(shard.id(), now);
-                        if (now.leaderId() != null) {
-                          preferred.put(shard.id(), now.leaderId());
-                        }
-                      }
-                    });
-      }
-    }
-  }
-
   /** One question on its way from node to node. */
   private final class Inquiry {
-    private final Visit visit;
+    private final Shard shard;
+    private final Visit.Question question;
     private final boolean repeatable;
-    private final long endNanos;
+    private final Patience patience = new Patience(groups);
 
-    Inquiry(Visit visit, boolean repeatable, long endNanos) {
-      this.visit = visit;
+    /** The silence of a node that may have done the write. No later refusal makes up for it. */
+    private VisitReply.@Nullable Lost inDoubt;
+
+    Inquiry(Shard shard, Visit.Question question, boolean repeatable) {
+      this.shard = shard;
+      this.question = question;
       this.repeatable = repeatable;
-      this.endNanos = endNanos;
     }
 
-    CompletableFuture<VisitReply> run(List<Map.Entry<String, String>> nodes) {
-      return ask(nodes, new VisitReply.Absent());
+    CompletableFuture<VisitReply> run() {
+      return patience
+          .repeat(this::round, reply -> !(reply instanceof VisitReply.Absent) && goesOn(reply))
+          .thenApply(
+              reply ->
+                  inDoubt != null
+                          && (reply.refusal() != null
+                              || reply.failure() instanceof WriteReply.Denied)
+                      ? inDoubt
+                      : reply);
     }
 
-    private CompletableFuture<VisitReply> ask(
-        List<Map.Entry<String, String>> left, VisitReply last) {
-      Duration time = Duration.ofNanos(endNanos - System.nanoTime());
-      if (left.isEmpty() || !time.isPositive()) {
-        return last instanceof VisitReply.Lost && time.compareTo(PAUSE) > 0
-            ? again()
-            : CompletableFuture.completedFuture(last);
-      }
-      boolean isPatient = !repeatable || left.size() == 1;
-      return neighbours
-          .ask(
-              left.getFirst().getValue(),
-              visit,
-              isPatient || time.compareTo(ATTEMPT) < 0 ? time : ATTEMPT)
+    /**
+     * Asks the nodes that the table names. If none has the shard, it is on its way to them or the
+     * table is stale, so all others are asked.
+     */
+    private CompletableFuture<VisitReply> round() {
+      List<String> named =
+          addresses(Objects.requireNonNullElse(groups.map().find(shard.id()), shard));
+      return ask(named, new VisitReply.Absent())
           .thenCompose(
               reply ->
-                  switch (reply) {
-                    case VisitReply.Lost(boolean mayBeDone, String _)
-                        when mayBeDone && !repeatable ->
-                        CompletableFuture.completedFuture(reply);
-                    case VisitReply.Lost _ -> ask(left.subList(1, left.size()), reply);
-                    case VisitReply.Absent _ ->
-                        ask(
-                            left.subList(1, left.size()),
-                            last instanceof VisitReply.Lost ? last : reply);
-                    default -> CompletableFuture.completedFuture(reply);
-                  });
+                  goesOn(reply)
+                      ? ask(others(named), reply)
+                      : CompletableFuture.completedFuture(reply));
     }
 
-    /** Asks all nodes again after a pause, since some were silent. */
-    private CompletableFuture<VisitReply> again() {
-      CompletableFuture<VisitReply> reply = new CompletableFuture<>();
-      var _ =
-          groups
-              .waiting()
-              .schedule(
-                  () -> {
-                    Shard shard = Part.find(visit.shard(), groups); // it may have other nodes now
-                    if (shard == null) {
-                      reply.complete(new VisitReply.Absent());
-                    } else {
-                      var _ = run(nodes(shard)).thenAccept(reply::complete);
-                    }
-                  },
-                  PAUSE.toMillis(),
-                  TimeUnit.MILLISECONDS);
-      return reply;
+    private List<String> others(List<String> named) {
+      return groups.first().replication().cluster().lastReported().stream()
+          .filter(Cluster.Member::answers)
+          .map(Cluster.Member::address)
+          .filter(address -> !named.contains(address))
+          .toList();
+    }
+
+    /** Returns whether another node is to be asked after this reply. */
+    private boolean goesOn(VisitReply reply) {
+      Refusal why = reply.refusal();
+      return reply instanceof VisitReply.Absent
+          || (why != null && OF_ONE_NODE.contains(why))
+          || (repeatable && reply instanceof VisitReply.Lost);
+    }
+
+    private CompletableFuture<VisitReply> ask(List<String> left, VisitReply last) {
+      Duration time = patience.left();
+      if (left.isEmpty() || !time.isPositive()) {
+        return CompletableFuture.completedFuture(last);
+      }
+      String address = left.getFirst();
+      boolean isPatient = !repeatable || left.size() == 1 || time.compareTo(ATTEMPT) < 0;
+      return askNode(address, shard, question, isPatient ? time : ATTEMPT)
+          .thenCompose(
+              reply -> {
+                if (reply instanceof VisitReply.Lost lost) {
+                  silentNanos.put(address, System.nanoTime());
+                  inDoubt = lost.mayBeDone() && writes() ? lost : inDoubt;
+                }
+                return goesOn(reply)
+                    ? ask(
+                        left.subList(1, left.size()),
+                        reply instanceof VisitReply.Absent ? last : reply)
+                    : CompletableFuture.completedFuture(reply);
+              });
+    }
+
+    private boolean writes() {
+      return question instanceof Visit.Step
+          || question instanceof Visit.Request(_, StoreCall.Write _);
     }
   }
 }

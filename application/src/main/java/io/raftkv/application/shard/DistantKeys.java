@@ -5,6 +5,8 @@ import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.visit.Sender;
+import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.state.HeldKeys;
@@ -36,7 +38,7 @@ final class DistantKeys implements HeldKeys {
   private PageReply page(KeyRange range, long at, int limit) {
     PageQuery query =
         new PageQuery(List.of(range), at, false, limit, PAGE_BYTES, ReadConsistency.LINEARIZABLE);
-    return place.read(ITSELF, query.consistency(), store -> store.scan(query)).join();
+    return ((VisitReply.Listed) place.read(ITSELF, new StoreCall.Scan(query)).join()).reply();
   }
 
   @Override

@@ -1,18 +1,19 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.visit.Sender;
+import io.raftkv.application.visit.StoreCall;
 import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
-import io.raftkv.domain.key.Key;
+import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Arrival;
 import io.raftkv.domain.shard.Shard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** A group that only other nodes have. One of them does what is asked. */
 record DistantPlace(DistantGroups groups, Shard shard) implements Place {
@@ -22,37 +23,72 @@ record DistantPlace(DistantGroups groups, Shard shard) implements Place {
   }
 
   @Override
-  public <T> CompletableFuture<T> read(
-      Sender sender,
-      ReadConsistency consistency,
-      Function<KeyValueStore, CompletableFuture<T>> read) {
-    return read.apply(new DistantStore(groups, shard, sender, false));
-  }
-
-  @Override
-  public <T> CompletableFuture<T> write(
-      Sender sender,
-      List<Long> leases,
-      Function<KeyValueStore, CompletableFuture<T>> write,
-      Outcomes<T> outcomes) {
-    return write.apply(new DistantStore(groups, shard, sender, false));
-  }
-
-  @Override
-  public <T> CompletableFuture<T> recall(
-      Sender sender, Function<KeyValueStore, CompletableFuture<T>> write) {
-    return write.apply(new DistantStore(groups, shard, sender, true));
-  }
-
-  @Override
-  public CompletableFuture<VisitReply.Holds> holds(Key key) {
+  public CompletableFuture<VisitReply> read(Sender sender, StoreCall.Read call) {
     return groups
-        .ask(shard, new Visit.AskHolds(key), true)
+        .ask(shard, new Visit.Request(sender, call), true)
+        .thenApply(reply -> isAnswer(reply) ? reply : call.refused(whyNot(reply)));
+  }
+
+  private static boolean isAnswer(VisitReply reply) {
+    return !(reply instanceof VisitReply.Absent || reply instanceof VisitReply.Lost);
+  }
+
+  /** Returns why a question that changes nothing has no answer. */
+  private static Refusal whyNot(VisitReply reply) {
+    return reply instanceof VisitReply.Absent ? Refusal.MOVED : Refusal.NO_LEADER;
+  }
+
+  /** Returns what became of a write that has no answer. */
+  private static WriteReply fate(VisitReply reply) {
+    return reply instanceof VisitReply.Lost(boolean mayBeDone, String reason) && mayBeDone
+        ? new WriteReply.Unknown(reason)
+        : new WriteReply.Refused(whyNot(reply));
+  }
+
+  @Override
+  public CompletableFuture<VisitReply> write(Sender sender, StoreCall.Write call) {
+    return groups
+        .ask(shard, new Visit.Request(sender, call), call.id() != null)
+        .thenApply(reply -> isAnswer(reply) ? reply : call.failed(fate(reply)));
+  }
+
+  @Override
+  public CompletableFuture<WriteReply> submit(Command.Internal command) {
+    // The refusal of a second commit would look like an abort.
+    boolean repeatable = !(command instanceof Command.ForClaims(ClaimStep.Commit _));
+    return groups
+        .ask(shard, new Visit.Step(command), repeatable)
+        .thenApply(
+            reply -> reply instanceof VisitReply.Written(var written) ? written : fate(reply));
+  }
+
+  @Override
+  public CompletableFuture<VisitReply> claim(Visit.TakeClaim question) {
+    return groups
+        .ask(shard, question, false)
+        .thenApply(reply -> isAnswer(reply) ? reply : new VisitReply.Written(fate(reply)));
+  }
+
+  @Override
+  public CompletableFuture<VisitReply.Recalled> recall(Visit.Recall question) {
+    return groups
+        .ask(shard, question, true)
+        .thenApply(
+            reply ->
+                reply instanceof VisitReply.Recalled known
+                    ? known
+                    : new VisitReply.Recalled(null, whyNot(reply)));
+  }
+
+  @Override
+  public CompletableFuture<VisitReply.Holds> holds(KeyRange keys) {
+    return groups
+        .ask(shard, new Visit.AskHolds(keys), true)
         .thenApply(
             reply ->
                 reply instanceof VisitReply.Holds holds
                     ? holds
-                    : new VisitReply.Holds(false, Refusal.NO_LEADER));
+                    : new VisitReply.Holds(false, whyNot(reply)));
   }
 
   @Override

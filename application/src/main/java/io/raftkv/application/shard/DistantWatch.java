@@ -3,8 +3,9 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Watch;
 import io.raftkv.application.api.WatchSignal;
-import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.WatchReply;
+import io.raftkv.application.visit.WatchVisit;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.state.KeyChange;
@@ -37,8 +38,8 @@ final class DistantWatch implements Watch {
   private final WatchedStay stay;
   private final ScheduledExecutorService watching;
   private final DistantPlace place;
-  private final Visit.Watch question;
-  private final Deque<VisitReply.Signal> signals = new ArrayDeque<>();
+  private final WatchVisit.Watch question;
+  private final Deque<WatchReply.Signal> signals = new ArrayDeque<>();
   private final long endNanos = System.nanoTime() + PATIENCE.toNanos();
   private String address = "";
   private int attempts;
@@ -54,7 +55,7 @@ final class DistantWatch implements Watch {
       WatchedStay stay,
       ScheduledExecutorService watching,
       DistantPlace place,
-      Visit.Watch question) {
+      WatchVisit.Watch question) {
     this.stay = stay;
     this.watching = watching;
     this.place = place;
@@ -73,7 +74,7 @@ final class DistantWatch implements Watch {
     var _ = watching.schedule(this::judgeAgain, JUDGED.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void ask(Visit.OfWatch next) {
+  private void ask(WatchVisit next) {
     fetching = true;
     var _ =
         place
@@ -87,7 +88,7 @@ final class DistantWatch implements Watch {
     if (ended) {
       return;
     }
-    if (reply instanceof VisitReply.Signals(long watch, List<VisitReply.Signal> more)) {
+    if (reply instanceof WatchReply.Signals(long watch, List<WatchReply.Signal> more)) {
       id = watch;
       received += more.size();
       signals.addAll(more);
@@ -123,12 +124,12 @@ final class DistantWatch implements Watch {
     }
     stay.pause();
     if (!ended && signals.isEmpty() && !fetching) {
-      ask(new Visit.Listen(id, received));
+      ask(new WatchVisit.Listen(id, received));
     }
   }
 
   private boolean isUrgent() {
-    return signals.getFirst() instanceof VisitReply.Signal.Other(WatchSignal signal)
+    return signals.getFirst() instanceof WatchReply.Signal.Other(WatchSignal signal)
         && (signal instanceof WatchSignal.Ended || signal instanceof WatchSignal.Opened);
   }
 
@@ -203,11 +204,11 @@ final class DistantWatch implements Watch {
   @Override
   public void askProgress() {
     if (id != 0) {
-      send(new Visit.AskProgress(id));
+      send(new WatchVisit.AskProgress(id));
     }
   }
 
-  private void send(Visit.OfWatch question) {
+  private void send(WatchVisit question) {
     var _ = place.groups().askNode(address, place.shard(), question, ANSWER);
   }
 
@@ -216,7 +217,7 @@ final class DistantWatch implements Watch {
     if (!ended) {
       ended = true;
       if (id != 0) {
-        send(new Visit.Unwatch(id));
+        send(new WatchVisit.Unwatch(id));
       }
     }
   }

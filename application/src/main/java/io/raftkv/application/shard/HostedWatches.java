@@ -3,9 +3,10 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
-import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
-import io.raftkv.application.visit.VisitReply.Signal;
+import io.raftkv.application.visit.WatchReply;
+import io.raftkv.application.visit.WatchReply.Signal;
+import io.raftkv.application.visit.WatchVisit;
 import io.raftkv.application.watch.WatchPermit;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -48,22 +49,22 @@ public final class HostedWatches {
     this.watching = watching;
   }
 
-  CompletableFuture<VisitReply> answer(long shard, Visit.OfWatch question) {
+  CompletableFuture<VisitReply> answer(long shard, WatchVisit question) {
     CompletableFuture<VisitReply> reply = new CompletableFuture<>();
     watching.execute(() -> answer(question, reply));
     return reply;
   }
 
-  private void answer(Visit.OfWatch question, CompletableFuture<VisitReply> reply) {
+  private void answer(WatchVisit question, CompletableFuture<VisitReply> reply) {
     switch (question) {
-      case Visit.Watch open -> {
+      case WatchVisit.Watch open -> {
         long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
         Hosted hosted = new Hosted(id);
         watches.put(id, hosted);
         hosted.begin(open);
         hosted.listen(0, reply);
       }
-      case Visit.Listen(long id, long received) -> {
+      case WatchVisit.Listen(long id, long received) -> {
         Hosted hosted = watches.get(id);
         if (hosted == null) {
           reply.complete(new VisitReply.Absent());
@@ -71,19 +72,19 @@ public final class HostedWatches {
           hosted.listen(received, reply);
         }
       }
-      case Visit.AskProgress(long id) -> {
+      case WatchVisit.AskProgress(long id) -> {
         Hosted hosted = watches.get(id);
         if (hosted != null) {
           hosted.watch().askProgress();
         }
-        reply.complete(new VisitReply.Signals(id, List.of()));
+        reply.complete(new WatchReply.Signals(id, List.of()));
       }
-      case Visit.Unwatch(long id) -> {
+      case WatchVisit.Unwatch(long id) -> {
         Hosted hosted = watches.remove(id);
         if (hosted != null) {
           hosted.watch().cancel();
         }
-        reply.complete(new VisitReply.Signals(id, List.of()));
+        reply.complete(new WatchReply.Signals(id, List.of()));
       }
     }
   }
@@ -101,7 +102,7 @@ public final class HostedWatches {
       this.id = id;
     }
 
-    void begin(Visit.Watch open) {
+    void begin(WatchVisit.Watch open) {
       ShardedWatch begun = new ShardedWatch(groups, watching, open.query(), WatchPermit.FULL, this);
       watch = begun;
       if (open.arrival() == null) {
@@ -152,7 +153,7 @@ public final class HostedWatches {
         return;
       }
       listener = null;
-      waiting.complete(new VisitReply.Signals(id, List.copyOf(signals)));
+      waiting.complete(new WatchReply.Signals(id, List.copyOf(signals)));
       after(ABANDONED, fetches, this::abandon);
     }
 

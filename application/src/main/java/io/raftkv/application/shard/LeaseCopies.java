@@ -96,30 +96,20 @@ public final class LeaseCopies {
   public void endOrphans() {
     for (Shard shard : Part.live(groups)) {
       Group group = groups.of(shard.id());
-      if (group != null
-          && group.replication().cluster().leadership().isLeader()
-          && !orphans(group).isEmpty()) {
-        // This node may not know yet of a lease that another one has granted.
-        var _ =
-            groups
-                .first()
-                .readGate()
-                .whenReadable(ReadConsistency.LINEARIZABLE)
-                .thenAccept(
-                    reached -> {
-                      if (reached.refusal() == null) {
-                        var _ = end(group);
-                      }
-                    });
+      if (group != null && group.replication().cluster().leadership().isLeader()) {
+        var _ = end(group);
       }
     }
   }
 
   private List<Arrival.LeaseCopy> orphans(Group group) {
     List<Arrival.LeaseCopy> orphans = new ArrayList<>();
+    // This node may not know yet of a lease that was granted later.
+    long known = groups.first().stateMachine().view().appliedIndex();
     for (Lease copy : group.stateMachine().leases().after(0)) {
       Lease lease = groups.first().stateMachine().leases().get(copy.id());
       if (copy.isCopy()
+          && copy.grantIndexOfOriginal() <= known
           && (lease == null || lease.timeToLiveOfCopies() != copy.timeToLiveMillis())) {
         orphans.add(copyOf(copy));
         if (orphans.size() == ENDED_AT_ONCE) {
@@ -143,7 +133,9 @@ public final class LeaseCopies {
   CompletableFuture<Integer> end(Lease lease) {
     CompletableFuture<Integer> keys = CompletableFuture.completedFuture(0);
     for (Shard shard : Part.live(groups)) {
-      keys = keys.thenCombine(Part.own(shard, groups).endCopy(copyOf(lease)), Integer::sum);
+      if (shard.attempt() > 0) {
+        keys = keys.thenCombine(Part.own(shard, groups).endCopy(copyOf(lease)), Integer::sum);
+      }
     }
     return keys;
   }

@@ -1,64 +1,78 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.visit.Sender;
+import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
+import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Arrival;
+import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.Lease;
+import io.raftkv.domain.state.StateMachine;
+import io.raftkv.domain.state.Territory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** A group in which this node takes part. */
 record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
+  /** The greatest number of keys that a transaction over several shards may find in one. */
+  private static final int CLAIMED_KEYS_MAX = 10_000;
+
+  /** The greatest size of these keys and their values, in bytes. */
+  private static final long CLAIMED_BYTES_MAX = 16L << 20;
+
   static LocalPlace first(ShardGroups groups) {
     return new LocalPlace(groups, 0, groups.first());
   }
 
   @Override
-  public <T> CompletableFuture<T> read(
-      Sender sender,
-      ReadConsistency consistency,
-      Function<KeyValueStore, CompletableFuture<T>> read) {
-    CompletableFuture<T> reply = read.apply(group.store().forSender(sender));
-    return id == 0 || consistency == ReadConsistency.STALE
+  public CompletableFuture<VisitReply> read(Sender sender, StoreCall.Read call) {
+    CompletableFuture<VisitReply> reply = call.at(group.store().forSender(sender));
+    return id == 0
         ? reply
-        : reply.thenCompose(
-            now -> obeying(groups, group.stateMachine().directory().revision(), now));
+        : reply.thenApply(now -> hasLeft(now) ? call.refused(Refusal.MOVED) : dated(now));
   }
 
-  /** Returns the reply once this node knows the directory of that revision. */
-  static <T> CompletableFuture<T> obeying(ShardGroups groups, long directoryRevision, T reply) {
-    Group first = groups.first();
-    return directoryRevision <= first.stateMachine().directory().revision()
-        ? CompletableFuture.completedFuture(reply)
-        : first.readGate().whenReadable(ReadConsistency.LINEARIZABLE).thenApply(_ -> reply);
+  /** Returns whether this replica has left the group while it had the request. */
+  private static boolean hasLeft(VisitReply reply) {
+    return reply.refusal() == Refusal.REMOVED || reply.refusal() == Refusal.SHUTTING_DOWN;
+  }
+
+  /** Adds the revision of the directory that the group knows, now that it has read. */
+  private VisitReply dated(VisitReply reply) {
+    long directory = group.stateMachine().directory().revision();
+    return switch (reply) {
+      case VisitReply.Found(var found, long _) -> new VisitReply.Found(found, directory);
+      case VisitReply.Listed(var listed, long _) -> new VisitReply.Listed(listed, directory);
+      default -> reply;
+    };
   }
 
   @Override
-  public <T> CompletableFuture<T> write(
-      Sender sender,
-      List<Long> leases,
-      Function<KeyValueStore, CompletableFuture<T>> write,
-      Outcomes<T> outcomes) {
+  public CompletableFuture<VisitReply> write(Sender sender, StoreCall.Write call) {
+    if (id == 0) {
+      return call.at(group.store().forSender(sender));
+    }
+    boolean wasBehind = isBehind(sender);
     return new LeaseCopies(groups)
-        .lend(
-            group,
-            leases.stream(),
-            () -> write.apply(group.store().forSender(sender)),
-            outcomes::failed)
+        .lend(group, call.leases(), () -> call.at(group.store().forSender(sender)), call::failed)
         .thenApply(
             reply ->
-                outcomes.failure(reply) instanceof WriteReply.Denied && isBehind(sender)
-                    ? outcomes.failed(new WriteReply.Refused(Refusal.MOVED))
+                hasLeft(reply) || (wasBehind && reply.failure() instanceof WriteReply.Denied)
+                    ? call.refused(Refusal.MOVED)
                     : reply);
   }
 
@@ -71,27 +85,87 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
   }
 
   @Override
-  public <T> CompletableFuture<T> recall(
-      Sender sender, Function<KeyValueStore, CompletableFuture<T>> write) {
-    return write.apply(group.store().forSender(sender).memory());
+  public CompletableFuture<WriteReply> submit(Command.Internal command) {
+    return group.commit().submit(command);
   }
 
   @Override
-  public CompletableFuture<VisitReply.Holds> holds(Key key) {
-    return group
-        .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
+  public CompletableFuture<VisitReply> claim(Visit.TakeClaim question) {
+    ClaimStep.Take take = question.take();
+    return new LeaseCopies(groups)
+        .lend(group, question.leases().stream(), () -> submit(take), failed -> failed)
+        .thenCompose(
+            reply ->
+                reply instanceof WriteReply.Applied(Outcome.ShardStepDone _)
+                    ? caughtUp(group.stateMachine().territory().claims().find(take.id()) != null)
+                        .thenApply(
+                            reached ->
+                                reached.refusal() == null
+                                    ? claimed(take.keys())
+                                    : new VisitReply.Written(
+                                        new WriteReply.Unknown(
+                                            "the claimed keys could not be read")))
+                    : CompletableFuture.completedFuture(new VisitReply.Written(reply)));
+  }
+
+  /** Waits until this replica knows all that was acknowledged, unless it knows enough already. */
+  private CompletableFuture<ReadBarrier.Reached> caughtUp(boolean knowsEnough) {
+    return knowsEnough
+        ? CompletableFuture.completedFuture(new ReadBarrier.Reached(null))
+        : group.readGate().whenReadable(ReadConsistency.LINEARIZABLE);
+  }
+
+  /** Reads the newest versions of claimed keys. They cannot change meanwhile. */
+  private VisitReply claimed(KeyRanges keys) {
+    List<KeyEntry> entries = new ArrayList<>();
+    long[] bytes = new long[1];
+    BooleanSupplier fits =
+        () -> entries.size() <= CLAIMED_KEYS_MAX && bytes[0] <= CLAIMED_BYTES_MAX;
+    for (KeyRange range : keys.parts()) {
+      group
+          .stateMachine()
+          .keySpace()
+          .scan(
+              range,
+              Long.MAX_VALUE,
+              false,
+              entry -> {
+                entries.add(entry);
+                bytes[0] += entry.key().size() + entry.versioned().value().size();
+                return fits.getAsBoolean();
+              });
+    }
+    return fits.getAsBoolean()
+        ? new VisitReply.Claimed(
+            entries, group.stateMachine().directory().revision(), group.store().roomBytes())
+        : new VisitReply.Written(new WriteReply.Applied(new Outcome.TooManyKeys()));
+  }
+
+  @Override
+  public CompletableFuture<VisitReply.Recalled> recall(Visit.Recall question) {
+    StateMachine state = group.stateMachine();
+    return caughtUp(state.territory().attempt() >= question.attempt())
         .thenApply(
             reached ->
-                new VisitReply.Holds(
-                    group.stateMachine().territory().holds(key), reached.refusal()));
+                new VisitReply.Recalled(
+                    state.recall(question.client(), question.sequence()), reached.refusal()));
+  }
+
+  @Override
+  public CompletableFuture<VisitReply.Holds> holds(KeyRange keys) {
+    return caughtUp(false)
+        .thenApply(
+            reached -> {
+              Territory territory = group.stateMachine().territory();
+              boolean isNew = id != 0 && territory.isUndivided();
+              return new VisitReply.Holds(
+                  !isNew && territory.holds(List.of(keys)), reached.refusal());
+            });
   }
 
   @Override
   public CompletableFuture<VisitReply.Keys> leased(long lease, KeyRanges within, int keysAtMost) {
-    return group
-        .readGate()
-        .whenReadable(ReadConsistency.LINEARIZABLE)
+    return caughtUp(false)
         .thenApply(
             reached ->
                 new VisitReply.Keys(
@@ -119,6 +193,6 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
 
   @Override
   public CompletableFuture<Integer> endCopy(Arrival.LeaseCopy lease) {
-    return LeaseCopies.end(group, lease);
+    return caughtUp(false).thenCompose(_ -> LeaseCopies.end(group, lease));
   }
 }

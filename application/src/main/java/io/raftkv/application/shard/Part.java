@@ -1,10 +1,12 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardMap;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -24,19 +26,21 @@ record Part(@Nullable Shard shard, List<KeyRange> ranges) {
       Comparator.nullsFirst(Comparator.naturalOrder());
 
   /** Splits the ranges by the shards to which their keys belong, in the order of the keys. */
-  static List<Part> of(List<KeyRange> ranges, List<Shard> shards) {
-    if (shards.isEmpty()) {
+  static List<Part> of(List<KeyRange> ranges, ShardMap map) {
+    if (map.live().isEmpty()) {
       return List.of(new Part(null, ranges));
     }
     List<Part> parts = new ArrayList<>();
     for (KeyRange range : ranges) {
+      Key sole = range.soleKey();
+      if (sole != null) {
+        parts.add(new Part(map.shardOf(sole), List.of(range)));
+        continue;
+      }
       KeyRanges rest = KeyRanges.of(List.of(range));
-      for (Shard shard : shards) {
-        KeyRange shared = shard.range().and(range);
-        if (!shared.isEmpty()) {
-          parts.add(new Part(shard, List.of(shared)));
-          rest = rest.without(shard.range());
-        }
+      for (Shard shard : map.touching(range)) {
+        parts.add(new Part(shard, List.of(shard.range().and(range))));
+        rest = rest.without(shard.range());
       }
       rest.parts().forEach(left -> parts.add(new Part(null, List.of(left))));
     }
@@ -48,9 +52,9 @@ record Part(@Nullable Shard shard, List<KeyRange> ranges) {
   }
 
   /** Works as {@link #of}, with all ranges of one shard, or of none, in one part. */
-  static List<Part> byShard(List<KeyRange> ranges, List<Shard> shards) {
+  static List<Part> byShard(List<KeyRange> ranges, ShardMap map) {
     Map<Long, Part> parts = new LinkedHashMap<>();
-    for (Part part : of(ranges, shards)) {
+    for (Part part : of(ranges, map)) {
       parts.merge(part.shard == null ? 0 : part.shard.id(), part, Part::with);
     }
     return List.copyOf(parts.values());
@@ -62,34 +66,7 @@ record Part(@Nullable Shard shard, List<KeyRange> ranges) {
 
   /** Returns the shards that have keys, or get them. */
   static List<Shard> live(ShardGroups groups) {
-    List<Shard> all = groups.first().stateMachine().territory().shards();
-    return all.isEmpty() ? all : all.stream().filter(Shard::isLive).toList();
-  }
-
-  /** Returns the shard of the key; null if it belongs to none. */
-  static @Nullable Shard shardOf(Key key, List<Shard> shards) {
-    for (Shard shard : shards) {
-      if (shard.range().contains(key)) {
-        return shard;
-      }
-    }
-    return null;
-  }
-
-  /** Returns the shard with the id; null if there is none. */
-  static @Nullable Shard find(long id, ShardGroups groups) {
-    for (Shard shard : groups.first().stateMachine().territory().shards()) {
-      if (shard.id() == id) {
-        return shard;
-      }
-    }
-    return null;
-  }
-
-  /** Returns the places that may serve these keys now; null if they belong to several by now. */
-  @Nullable List<Place> places(ShardGroups groups) {
-    List<Part> now = byShard(ranges, live(groups));
-    return now.size() == 1 ? places(now.getFirst().shard, groups) : null;
+    return groups.map().live();
   }
 
   /**
@@ -97,28 +74,47 @@ record Part(@Nullable Shard shard, List<KeyRange> ranges) {
    * keys move, that can change at any moment.
    */
   static List<Place> places(@Nullable Shard shard, ShardGroups groups) {
-    Place first = LocalPlace.first(groups);
     if (shard == null) {
-      return List.of(first);
+      return List.of(LocalPlace.first(groups));
     }
-    return switch (shard.stage()) {
-      case FILLING -> List.of(first, own(shard, groups));
-      case SERVING -> List.of(own(shard, groups));
-      case RETURNING -> List.of(own(shard, groups), first);
-      case ENDED -> List.of(first);
-    };
+    Stream<Long> ids =
+        shard.isMoving() ? Stream.of(shard.source(), shard.target()) : Stream.of(shard.target());
+    return ids.map(id -> place(id, groups)).toList();
   }
 
-  /** Returns the shard's own group. Other nodes are asked while that of this one is not ready. */
+  /** Returns the group with the id. No node will answer for a shard that does not exist. */
+  static Place place(long id, ShardGroups groups) {
+    if (id == 0) {
+      return LocalPlace.first(groups);
+    }
+    Shard shard = groups.map().find(id);
+    return own(
+        shard != null ? shard : new Shard(id, KeyRange.ALL, Shard.Stage.ENDED, 0, 0, Map.of()),
+        groups);
+  }
+
+  /**
+   * Returns the shard's own group. Other nodes are asked while the replica of this one is not
+   * ready, or is about to leave.
+   */
   static Place own(Shard shard, ShardGroups groups) {
     Group group = groups.of(shard.id());
-    return group != null && isReady(group)
+    return group != null
+            && isReady(group)
+            && shard.replicas().containsKey(groups.distant().nodeId())
         ? new LocalPlace(groups, shard.id(), group)
         : new DistantPlace(groups.distant(), shard);
   }
 
-  /** Returns whether this node knows by now that the group began without keys, and serves it. */
+  /** Returns whether this node's replica is a working member of the group. */
+  static boolean takesPart(Group group) {
+    Refusal obstacle = group.replication().log().obstacle();
+    return group.store().isOpen()
+        && (obstacle == null || obstacle == Refusal.NO_LEADER || obstacle == Refusal.DISK_FULL);
+  }
+
+  /** Returns whether the replica also knows by now that the group began without keys. */
   static boolean isReady(Group group) {
-    return group.store().isOpen() && !group.stateMachine().territory().isUndivided();
+    return takesPart(group) && !group.stateMachine().territory().isUndivided();
   }
 }

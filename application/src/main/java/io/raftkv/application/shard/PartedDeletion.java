@@ -4,121 +4,109 @@ import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.shard.Place.Outcomes;
-import io.raftkv.application.visit.Sender;
+import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.state.KeyEntry;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The deletion of ranges that belong to several shards, one after the other. */
+/** The deletion of ranges in steps, one shard after the other. */
 final class PartedDeletion {
-  private static final Outcomes<RangeDeletionReply> OUTCOMES =
-      new Outcomes<>() {
-        @Override
-        public RangeDeletionReply failed(WriteReply why) {
-          return new RangeDeletionReply.Stopped(0, why);
-        }
-
-        @Override
-        public @Nullable WriteReply failure(RangeDeletionReply reply) {
-          return reply instanceof RangeDeletionReply.Stopped(long _, WriteReply why) ? why : null;
-        }
-      };
-
-  private final ShardGroups groups;
-  private final Sender sender;
+  private final Delivery delivery;
   private final RangeDeletion deletion;
   private final @Nullable RequestId id;
-  private final Duration patience;
-  private final long endNanos;
   private final List<KeyEntry> previous = new ArrayList<>();
+  private List<KeyRange> left;
   private boolean hasAllPrevious = true;
   private long deleted;
   private long revision;
 
-  PartedDeletion(
-      ShardGroups groups,
-      Sender sender,
-      RangeDeletion deletion,
-      @Nullable RequestId id,
-      Duration patience) {
-    this.groups = groups;
-    this.sender = sender;
+  PartedDeletion(Delivery delivery, RangeDeletion deletion, @Nullable RequestId id) {
+    this.delivery = delivery;
     this.deletion = deletion;
     this.id = id;
-    this.patience = patience;
-    this.endNanos = System.nanoTime() + patience.toNanos();
+    this.left = deletion.ranges();
   }
 
+  /** Deletes the keys that are left. Each attempt that deletes some gets its full time anew. */
   CompletableFuture<RangeDeletionReply> run() {
-    return run(parts());
+    long before = deleted;
+    return new Patience(delivery.groups())
+        .untilFound(this::deleteNextPart)
+        .thenCompose(
+            reply -> {
+              WriteReply why = reply.failure();
+              if (why == null
+                  ? !left.isEmpty()
+                  : reply.refusal() == Refusal.MOVED && deleted > before) {
+                return run();
+              }
+              return CompletableFuture.completedFuture(
+                  why == null
+                      ? new RangeDeletionReply.Done(
+                          revision,
+                          deleted,
+                          previous.stream().sorted(Comparator.comparing(KeyEntry::key)).toList(),
+                          hasAllPrevious)
+                      : new RangeDeletionReply.Stopped(deleted, why));
+            });
   }
 
-  /** Returns one part for each group, which answers an idempotency key only once. */
-  private List<Part> parts() {
-    return Part.byShard(deletion.ranges(), Part.live(groups));
-  }
-
-  private CompletableFuture<RangeDeletionReply> run(List<Part> parts) {
-    return parts.isEmpty()
-        ? CompletableFuture.completedFuture(
-            new RangeDeletionReply.Done(revision, deleted, previous, hasAllPrevious))
-        : delete(parts.getFirst())
-            .thenCompose(
-                reply ->
-                    switch (reply) {
-                      case RangeDeletionReply.Done done -> {
-                        add(done);
-                        yield run(parts.subList(1, parts.size()));
-                      }
-                      case RangeDeletionReply.Stopped(long _, WriteReply why)
-                          when Delivery.isElsewhere(why) && System.nanoTime() - endNanos < 0 ->
-                          run(parts()); // the shards have changed
-                      case RangeDeletionReply.Stopped(long keys, WriteReply why) ->
-                          CompletableFuture.completedFuture(
-                              new RangeDeletionReply.Stopped(deleted + keys, why));
-                    });
-  }
-
-  private void add(RangeDeletionReply.Done done) {
-    deleted += done.keys();
-    revision = done.revision();
-    previous.addAll(done.previous());
-    hasAllPrevious &= done.hasAllPrevious();
-  }
-
-  private CompletableFuture<RangeDeletionReply> delete(Part part) {
+  private CompletableFuture<VisitReply> deleteNextPart() {
+    ShardMap map = delivery.groups().map();
+    List<Part> parts = Part.byShard(left, map);
     long room = deletion.previousBytes();
     for (KeyEntry entry : previous) {
       room -= entry.versioned().value().size();
     }
-    RangeDeletion here = new RangeDeletion(part.ranges(), deletion.atOnceKeys(), Math.max(0, room));
-    return new Search<RangeDeletionReply>(
-            groups.waiting(),
-            () -> part.places(groups),
-            place ->
-                place
-                    .write(sender, List.of(), store -> store.deleteRange(here, id), OUTCOMES)
-                    .thenApply(this::counted),
-            reply ->
-                reply instanceof RangeDeletionReply.Stopped(long _, WriteReply why)
-                    && Delivery.isElsewhere(why),
-            new RangeDeletionReply.Stopped(0, new WriteReply.Refused(Refusal.MOVED)),
-            patience)
-        .run();
+    RangeDeletion here = new RangeDeletion(parts.getFirst().ranges(), 0, Math.max(0, room));
+    return delivery
+        .attempt(new StoreCall.DeleteRange(here, wasRegrouped(map) ? null : id))
+        .thenApply(
+            reply -> {
+              switch (((VisitReply.RangeDeleted) reply).reply()) {
+                case RangeDeletionReply.Stopped(long keys, _) -> add(keys, List.of());
+                case RangeDeletionReply.Done done -> {
+                  add(done.keys(), done.previous());
+                  revision = done.revision();
+                  left =
+                      KeyRanges.of(
+                              parts.stream()
+                                  .skip(1)
+                                  .flatMap(part -> part.ranges().stream())
+                                  .toList())
+                          .parts();
+                }
+              }
+              return reply;
+            });
   }
 
-  /** Notes the keys that were deleted before the rest moved to another group. */
-  private RangeDeletionReply counted(RangeDeletionReply reply) {
-    if (reply instanceof RangeDeletionReply.Stopped(long keys, WriteReply why)
-        && Delivery.isElsewhere(why)) {
-      deleted += keys;
-      return new RangeDeletionReply.Stopped(0, why);
-    }
-    return reply;
+  private void add(long keys, List<KeyEntry> values) {
+    deleted += keys;
+    previous.addAll(values);
+    hasAllPrevious &= deletion.previousBytes() == 0 || values.size() == keys;
+  }
+
+  /**
+   * Returns whether some of the keys have moved lately, and others have not. A group may then
+   * remember the request's id for other keys than it is asked about, and would leave these.
+   */
+  private boolean wasRegrouped(ShardMap map) {
+    KeyRanges all = KeyRanges.of(deletion.ranges());
+    return Stream.concat(
+            Route.recent(map, delivery.groups()).stream().map(ShardEntry.Handover::range),
+            map.live().stream().filter(Shard::isMoving).map(Shard::range))
+        .anyMatch(moved -> !all.intersect(moved).isEmpty() && !all.without(moved).isEmpty());
   }
 }

@@ -3,13 +3,14 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadFailure;
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.visit.Sender;
+import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.state.KeyEntry;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,7 @@ final class PartedScan {
   private final ShardGroups groups;
   private final Sender sender;
   private final PageQuery query;
-  private final Duration patience;
+
   private final List<KeyEntry> entries = new ArrayList<>();
   private long bytes;
   private long total;
@@ -31,11 +32,10 @@ final class PartedScan {
   private long readAt;
   private long current;
 
-  PartedScan(ShardGroups groups, Sender sender, PageQuery query, Duration patience) {
+  PartedScan(ShardGroups groups, Sender sender, PageQuery query) {
     this.groups = groups;
     this.sender = sender;
     this.query = query;
-    this.patience = patience;
   }
 
   CompletableFuture<PageReply> run(List<Part> parts) {
@@ -85,14 +85,9 @@ final class PartedScan {
             Math.max(0, query.valueBytes() - bytes),
             query.consistency(),
             query.counts());
-    return new Search<PageReply>(
-            groups.waiting(),
-            () -> part.places(groups),
-            place -> place.read(sender, query.consistency(), store -> store.scan(here)),
-            reply -> reply instanceof ReadFailure.Refused(Refusal why) && why == Refusal.MOVED,
-            new ReadFailure.Refused(Refusal.MOVED),
-            patience)
-        .run();
+    return new Lookup(groups, sender)
+        .read(part.shard(), new StoreCall.Scan(here))
+        .thenApply(reply -> ((VisitReply.Listed) reply).reply());
   }
 
   /**
@@ -107,15 +102,14 @@ final class PartedScan {
     KeyRange end = query.reverse() ? ranges.getLast() : ranges.getFirst();
     Key last = query.reverse() ? end.to() : end.from();
     boolean follows = query.reverse() ? !end.toInclusive() : !end.fromInclusive();
-    List<Shard> shards = Part.live(groups);
-    @Nullable Shard there =
-        last == null || !follows ? firstShard(shards) : Part.shardOf(last, shards);
+    ShardMap shards = groups.map();
+    @Nullable Shard there = last == null || !follows ? firstShard(shards) : shards.shardOf(last);
     @Nullable Shard here = part.shard();
     boolean same = there == null ? here == null : here != null && here.id() == there.id();
     return same ? query.revision() : 0;
   }
 
-  private @Nullable Shard firstShard(List<Shard> shards) {
+  private @Nullable Shard firstShard(ShardMap shards) {
     List<Part> parts = Part.of(query.ranges(), shards);
     return (query.reverse() ? parts.getLast() : parts.getFirst()).shard();
   }

@@ -1,14 +1,13 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.shard.Place.Outcomes;
 import io.raftkv.application.visit.Sender;
 import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.SurveyVisit;
 import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.WatchVisit;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Answers nodes that lack the replica of a shard that this node has. The other node has admitted
@@ -29,56 +28,28 @@ public final class Reception {
   /** Answers a question. */
   public CompletableFuture<VisitReply> answer(Visit visit) {
     Group group = groups.of(visit.shard());
-    if (group == null || !Part.isReady(group)) {
+    if (group == null
+        || !(needsKeys(visit.question()) ? Part.isReady(group) : Part.takesPart(group))) {
       return CompletableFuture.completedFuture(ABSENT);
     }
     LocalPlace place = new LocalPlace(groups, visit.shard(), group);
     return switch (visit.question()) {
-      case Visit.Request(Sender sender, StoreCall.Write call) ->
-          place.write(sender, call.leases().toList(), call::at, outcomes(call));
-      case Visit.Request(Sender sender, StoreCall.Read call) ->
-          call.at(group.store().forSender(sender)).thenApply(reply -> dated(reply, group));
-      case Visit.Recall(Sender sender, StoreCall.Write call) -> place.recall(sender, call::at);
-      case Visit.AskHolds(var key) -> place.holds(key).thenApply(reply -> reply);
+      case Visit.Request(Sender sender, StoreCall.Write call) -> place.write(sender, call);
+      case Visit.Request(Sender sender, StoreCall.Read call) -> place.read(sender, call);
+      case Visit.Recall question -> place.recall(question).thenApply(reply -> reply);
+      case Visit.TakeClaim question -> place.claim(question);
+      case Visit.AskHolds(var keys) -> place.holds(keys).thenApply(reply -> reply);
       case Visit.AskLeased(long lease, var within, int keysAtMost) ->
           place.leased(lease, within, keysAtMost).thenApply(reply -> reply);
       case Visit.EndCopy(var lease) -> place.endCopy(lease).thenApply(VisitReply.CopyEnded::new);
-      case Visit.Obey(var directory) ->
-          DirectorySpread.obey(group, directory).thenApply(VisitReply.Obeys::new);
-      case Visit.Describe _ -> CompletableFuture.completedFuture(describe(group));
-      case Visit.OfWatch question -> watches.answer(visit.shard(), question);
+      case Visit.Step(var command) -> place.submit(command).thenApply(VisitReply.Written::new);
+      case SurveyVisit question -> groups.distant().survey().answer(place, question);
+      case WatchVisit question -> watches.answer(visit.shard(), question);
     };
   }
 
-  private static Outcomes<VisitReply> outcomes(StoreCall.Write call) {
-    return new Outcomes<>() {
-      @Override
-      public VisitReply failed(WriteReply why) {
-        return call.failed(why);
-      }
-
-      @Override
-      public @Nullable WriteReply failure(VisitReply reply) {
-        return reply.failure();
-      }
-    };
-  }
-
-  /** Adds the revision of the directory that the group knows, now that it has read. */
-  private static VisitReply dated(VisitReply reply, Group group) {
-    long directory = group.stateMachine().directory().revision();
-    return switch (reply) {
-      case VisitReply.Found(var found, long _) -> new VisitReply.Found(found, directory);
-      case VisitReply.Listed(var listed, long _) -> new VisitReply.Listed(listed, directory);
-      default -> reply;
-    };
-  }
-
-  static VisitReply.Description describe(Group group) {
-    return new VisitReply.Description(
-        group.stateMachine().view().keys(),
-        group.stateMachine().bytes(),
-        group.stateMachine().view().revision(),
-        group.replication().cluster().leadership().leaderId());
+  /** Returns whether the group of a new shard must not answer the question yet. */
+  private static boolean needsKeys(Visit.Question question) {
+    return question instanceof Visit.Request || question instanceof WatchVisit;
   }
 }

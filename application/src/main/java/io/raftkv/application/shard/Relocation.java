@@ -4,6 +4,7 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
@@ -44,10 +45,14 @@ final class Relocation {
   /** The number of revisions that may be missing when the source releases the keys. */
   private static final long NEARLY_THERE = 200;
 
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  /** The number of times to catch up. Under heavy load the target never comes that near. */
+  private static final int ROUNDS_MAX = 10;
+
+  private static final Duration PAUSE = Duration.ofMillis(10);
 
   private final Group from;
-  private final Group to;
+  private final Place source;
+  private final Place to;
   private final Shard shard;
   private final KeyRange range;
   private final long attempt;
@@ -68,8 +73,9 @@ final class Relocation {
    *
    * @param mayGoOn whether this node is still the one that moves keys
    */
-  Relocation(Group from, Group to, Shard shard, long attempt, BooleanSupplier mayGoOn) {
-    this.from = from;
+  Relocation(LocalPlace from, Place to, Shard shard, long attempt, BooleanSupplier mayGoOn) {
+    this.from = from.group();
+    this.source = from;
     this.to = to;
     this.shard = shard;
     this.range = shard.range();
@@ -79,18 +85,30 @@ final class Relocation {
 
   void run() throws Stopped, InterruptedException {
     if (targetHasAll()) {
+      var _ = release(); // so that the source knows the last attempt
       return;
     }
     awaitApplied(from); // its history does not show how the keys once came to it
     copy();
-    while (from.stateMachine().view().revision() - copied > NEARLY_THERE) {
+    for (int round = 0;
+        round < ROUNDS_MAX && from.stateMachine().view().revision() - copied > NEARLY_THERE;
+        round++) {
       follow(from.stateMachine().view().revision());
     }
-    long released =
-        submit(from, new ShardStep.Release(attempt, shard.move(), range), mayGoOn).number();
+    Outcome.ShardStepDone release = release();
+    while (release.hasMore()) { // transactions over several shards still have keys
+      pause(mayGoOn);
+      follow(from.stateMachine().view().revision());
+      release = release();
+    }
+    long released = release.number();
     awaitApplied(from);
     follow(Math.max(released, from.stateMachine().view().revision()));
     var _ = submit(to, new ShardStep.Hold(attempt, shard.move(), range, copied), mayGoOn);
+  }
+
+  private Outcome.ShardStepDone release() throws Stopped, InterruptedException {
+    return submit(source, new ShardStep.Release(attempt, shard.move(), range), mayGoOn);
   }
 
   /**
@@ -102,8 +120,7 @@ final class Relocation {
       discard(to, attempt, range, mayGoOn);
       return false;
     } catch (Stopped e) {
-      awaitApplied(to);
-      if (to.stateMachine().territory().holds(List.of(range))) {
+      if (to.holds(range).join().equals(new VisitReply.Holds(true, null))) {
         return true;
       }
       throw e;
@@ -147,6 +164,9 @@ final class Relocation {
             bytes[0] += entry.key().size() + entry.versioned().value().size();
             return page.size() < KEYS_PER_STEP && bytes[0] < BYTES_PER_STEP;
           });
+      if (keySpace.floor() > view.revision()) {
+        continue; // versions were dropped during the scan
+      }
       if (page.isEmpty()) {
         return;
       }
@@ -223,7 +243,7 @@ final class Relocation {
     for (Arrival arrival : arrivals) {
       Arrival.Content content = arrival.content();
       Lease lease = content == null ? null : from.stateMachine().leases().get(content.lease());
-      if (lease != null && !shard.move().back()) { // the first group has all leases that exist
+      if (lease != null && to.id() != 0) { // the first group has all leases that exist
         leases.add(LeaseCopies.copyOf(lease));
       }
     }
@@ -235,7 +255,7 @@ final class Relocation {
   }
 
   /** Deletes what the group has of the range although it does not serve it. */
-  static void discard(Group group, long attempt, KeyRange range, BooleanSupplier mayGoOn)
+  static void discard(Place group, long attempt, KeyRange range, BooleanSupplier mayGoOn)
       throws Stopped, InterruptedException {
     ShardStep step = new ShardStep.Discard(attempt, range, KEYS_PER_STEP);
     while (submit(group, step, mayGoOn).hasMore()) {
@@ -244,10 +264,10 @@ final class Relocation {
   }
 
   /** Submits a step until its outcome is known. All steps can be repeated. */
-  static Outcome.ShardStepDone submit(Group group, ShardStep step, BooleanSupplier mayGoOn)
+  static Outcome.ShardStepDone submit(Place group, ShardStep step, BooleanSupplier mayGoOn)
       throws Stopped, InterruptedException {
     while (true) {
-      switch (group.commit().submit(new Command.ForShards(step)).join()) {
+      switch (group.submit(new Command.ForShards(step)).join()) {
         case WriteReply.Applied(Outcome.ShardStepDone done) -> {
           return done;
         }

@@ -1,6 +1,7 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.group.Group;
+import io.raftkv.domain.shard.ShardMap;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
 
@@ -17,4 +18,9 @@ public interface ShardGroups {
 
   /** Returns an executor for what has to wait until keys have moved. Its tasks never block. */
   ScheduledExecutorService waiting();
+
+  /** Returns the table of shards as this node knows it now. */
+  default ShardMap map() {
+    return first().stateMachine().territory().map();
+  }
 }

@@ -4,7 +4,7 @@ import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Cluster.Member;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.SurveyReply;
 import io.raftkv.domain.shard.Shard;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public final class ShardMembers {
     for (Shard shard : groups.first().stateMachine().territory().shards()) {
       Group group = groups.of(shard.id());
       if (group == null) {
-        VisitReply.Description distant = groups.distant().description(shard);
+        SurveyReply.Description distant = groups.distant().survey().description(shard);
         led.merge(String.valueOf(distant == null ? null : distant.leaderId()), 1, Integer::sum);
         continue;
       }

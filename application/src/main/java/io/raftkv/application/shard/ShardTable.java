@@ -6,7 +6,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.SurveyReply;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRange;
@@ -34,7 +34,7 @@ public final class ShardTable implements Shards {
 
   @Override
   public List<View> list() {
-    VisitReply.Description first = Reception.describe(groups.first());
+    SurveyReply.Description first = Survey.describe(groups.first());
     List<View> views = new ArrayList<>();
     views.add(
         new View(
@@ -56,8 +56,8 @@ public final class ShardTable implements Shards {
 
   private View view(Shard shard) {
     Group group = groups.of(shard.id());
-    VisitReply.Description now =
-        group == null ? groups.distant().description(shard) : Reception.describe(group);
+    SurveyReply.Description now =
+        group == null ? groups.distant().survey().description(shard) : Survey.describe(group);
     return new View(
         shard.id(),
         shard.range(),
@@ -98,7 +98,7 @@ public final class ShardTable implements Shards {
     boolean exists = Part.live(groups).stream().anyMatch(shard -> shard.id() == id);
     return exists
         ? change(
-                new ShardStep.Advance(id, Shard.Stage.RETURNING, false),
+                new ShardStep.Merge(id, 0),
                 "keys_moving",
                 "the keys are still on their way to shard " + id + "; merge it once it serves them")
             .thenApply(reply -> reply instanceof Reply.Begun ? new Reply.Begun(id) : reply)

@@ -3,6 +3,8 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.access.Denial;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The leases of the first group, with the keys that are attached to their copies elsewhere. */
 final class ShardedLeases implements Leases {
@@ -33,7 +36,10 @@ final class ShardedLeases implements Leases {
   }
 
   private List<Place> others() {
-    return Part.live(groups).stream().map(shard -> Part.own(shard, groups)).toList();
+    return Part.live(groups).stream()
+        .filter(shard -> shard.attempt() > 0)
+        .map(shard -> Part.own(shard, groups))
+        .toList();
   }
 
   @Override
@@ -52,14 +58,27 @@ final class ShardedLeases implements Leases {
    */
   @Override
   public CompletableFuture<LeaseReply<Ended>> revoke(long id) {
-    Lease lease = groups.first().stateMachine().leases().get(id);
+    // This node may not have heard of a new lease yet.
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached ->
+                reached.refusal() == null
+                    ? revoke(id, groups.first().stateMachine().leases().get(id))
+                    : CompletableFuture.completedFuture(
+                        new LeaseReply.Failed<>(new WriteReply.Refused(reached.refusal()))));
+  }
+
+  private CompletableFuture<LeaseReply<Ended>> revoke(long id, @Nullable Lease lease) {
     return hasOnly(id, caller.rights().writable())
         .thenCompose(
             reply ->
                 switch (reply) {
                   case LeaseReply.Done<Boolean>(Boolean all) ->
                       all
-                          ? first().revoke(id)
+                          ? revokeOnceFree(id)
                           : CompletableFuture.completedFuture(
                               new LeaseReply.Failed<>(new WriteReply.Denied(Denial.SCOPE)));
                   case LeaseReply.Failed<Boolean>(WriteReply why) ->
@@ -75,6 +94,16 @@ final class ShardedLeases implements Leases {
                                 new LeaseReply.Done<>(
                                     new Ended(ended.revision(), ended.keys() + keys)))
                     : CompletableFuture.completedFuture(reply));
+  }
+
+  /** Ends the lease in the first group, as soon as no transaction has claimed its keys. */
+  private CompletableFuture<LeaseReply<Ended>> revokeOnceFree(long id) {
+    return new Patience(groups)
+        .repeat(
+            () -> first().revoke(id),
+            reply ->
+                reply instanceof LeaseReply.Failed<Ended>(WriteReply.Refused(Refusal why))
+                    && why == Refusal.MOVED);
   }
 
   @Override

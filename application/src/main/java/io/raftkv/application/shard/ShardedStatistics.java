@@ -2,7 +2,7 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.SurveyReply;
 import io.raftkv.domain.shard.Shard;
 
 /** The statistics of the whole store. */
@@ -14,7 +14,8 @@ public final class ShardedStatistics {
     StoreStatistics sum = groups.first().store().statistics();
     for (Shard shard : Part.live(groups)) {
       Group group = groups.of(shard.id());
-      VisitReply.Description distant = group == null ? groups.distant().description(shard) : null;
+      SurveyReply.Description distant =
+          group == null ? groups.distant().survey().description(shard) : null;
       if (distant != null) {
         sum = sum.withMoreKeys(distant.keys() - copies(groups, shard, distant.keys()));
       }

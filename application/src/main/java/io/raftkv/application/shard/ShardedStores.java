@@ -7,6 +7,7 @@ import io.raftkv.application.api.KeyValueStore;
 /** Provides one store over all groups. */
 public final class ShardedStores implements Stores {
   private final ShardGroups groups;
+  private final TransactionCounts counts = new TransactionCounts();
 
   /** Creates stores over the groups of this node. */
   public ShardedStores(ShardGroups groups) {
@@ -15,6 +16,11 @@ public final class ShardedStores implements Stores {
 
   @Override
   public KeyValueStore forCaller(Caller caller) {
-    return new ShardedStore(groups, caller);
+    return new ShardedStore(groups, caller, counts);
+  }
+
+  /** Returns the counts of transactions over several shards. */
+  public TransactionCounts transactions() {
+    return counts;
   }
 }

@@ -5,7 +5,7 @@ import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.visit.Visit;
+import io.raftkv.application.visit.WatchVisit;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -67,7 +67,7 @@ final class WatchedStay implements Watcher, WatchPermit {
     if (whole.hasEnded()) {
       return;
     }
-    List<Part> parts = Part.of(List.of(range), Part.live(whole.groups));
+    List<Part> parts = Part.of(List.of(range), whole.groups.map());
     if (parts.size() > 1) {
       whole.beginApart(parts, startRevision);
       return;
@@ -97,7 +97,7 @@ final class WatchedStay implements Watcher, WatchPermit {
   private void begin(DistantPlace place, long from, @Nullable Move arrival) {
     whole.add(this);
     DistantWatch distant =
-        new DistantWatch(this, whole.watching, place, new Visit.Watch(query(from), arrival));
+        new DistantWatch(this, whole.watching, place, new WatchVisit.Watch(query(from), arrival));
     watch = distant;
     distant.open();
   }
@@ -128,11 +128,9 @@ final class WatchedStay implements Watcher, WatchPermit {
     if (whole.hasEnded()) {
       return;
     }
-    Shard shard = Part.find(move.shard(), whole.groups);
+    Shard shard = whole.groups.map().find(move.shard());
     Place target =
-        move.back() || shard == null
-            ? LocalPlace.first(whole.groups)
-            : Part.own(shard, whole.groups);
+        Part.place(shard == null ? 0 : move.back() ? shard.partner() : shard.id(), whole.groups);
     switch (target) {
       case DistantPlace distant -> begin(distant, 0, move);
       case LocalPlace(var _, long _, Group group) -> {

@@ -7,6 +7,8 @@ import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.ReadFailure;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
@@ -25,14 +27,33 @@ public sealed interface StoreCall {
   /** Makes the call. */
   CompletableFuture<VisitReply> at(KeyValueStore store);
 
+  /** Returns the reply to the call if it was refused like this. */
+  VisitReply refused(Refusal why);
+
   /** A call that reads keys. */
   sealed interface Read extends StoreCall {
     /** Returns how fresh the reply has to be. */
     ReadConsistency consistency();
+
+    @Override
+    default VisitReply refused(Refusal why) {
+      ReadFailure refused = new ReadFailure.Refused(why);
+      return this instanceof Scan ? new VisitReply.Listed(refused) : new VisitReply.Found(refused);
+    }
   }
 
   /** A call that may change keys. */
   sealed interface Write extends StoreCall {
+    /** Returns the id by which a retry is recognised; null if the call has none. */
+    default @Nullable RequestId id() {
+      return null;
+    }
+
+    @Override
+    default VisitReply refused(Refusal why) {
+      return failed(new WriteReply.Refused(why));
+    }
+
     /** Returns the reply to the call if it failed like this. */
     default VisitReply failed(WriteReply why) {
       return new VisitReply.Written(why);
@@ -44,11 +65,16 @@ public sealed interface StoreCall {
     }
   }
 
-  /** Reads a key, at the revision if it is not 0. */
+  /** Reads a key at a revision. */
   record Get(Key key, long revision, ReadConsistency consistency) implements Read {
+    /** Stands for the current revision. */
+    public static final long NOW = -1;
+
     @Override
     public CompletableFuture<VisitReply> at(KeyValueStore store) {
-      return (revision == 0 ? store.get(key, consistency) : store.getAt(key, revision, consistency))
+      return (revision == NOW
+              ? store.get(key, consistency)
+              : store.getAt(key, revision, consistency))
           .thenApply(VisitReply.Found::new);
     }
   }

@@ -1,13 +1,11 @@
 package io.raftkv.application.visit;
 
-import io.raftkv.application.api.WatchQuery;
-import io.raftkv.domain.access.DirectoryEntry;
-import io.raftkv.domain.key.Key;
+import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Arrival;
-import io.raftkv.domain.shard.Move;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A question about the group of a shard, to a node that has a replica of it.
@@ -16,18 +14,30 @@ import org.jspecify.annotations.Nullable;
  */
 public record Visit(long shard, Question question) {
   /** A question. */
-  public sealed interface Question {}
+  public sealed interface Question
+      permits Request,
+          Recall,
+          AskHolds,
+          AskLeased,
+          EndCopy,
+          Step,
+          TakeClaim,
+          WatchVisit,
+          SurveyVisit {}
 
   /** Asks to do the call at the group, as one of its own clients. */
   public record Request(Sender sender, StoreCall call) implements Question {}
 
   /**
-   * Asks for the reply to a write that the group has applied before. The group does nothing now.
+   * Asks for the outcome of a client's request.
+   *
+   * @param attempt the move after which the group could no longer apply the request. A replica that
+   *     has not come so far catches up first
    */
-  public record Recall(Sender sender, StoreCall.Write call) implements Question {}
+  public record Recall(String client, long sequence, long attempt) implements Question {}
 
-  /** Asks whether the group serves the key. */
-  public record AskHolds(Key key) implements Question {}
+  /** Asks whether the group serves the keys. */
+  public record AskHolds(KeyRange keys) implements Question {}
 
   /**
    * Asks for keys that are attached to a lease.
@@ -39,38 +49,18 @@ public record Visit(long shard, Question question) {
   /** Asks to end the copy of a lease that has ended. */
   public record EndCopy(Arrival.LeaseCopy lease) implements Question {}
 
-  /** Asks to obey a directory from now on. */
-  public record Obey(List<DirectoryEntry> directory) implements Question {
+  /** Asks to apply a command of the store itself. */
+  public record Step(Command.Internal command) implements Question {}
+
+  /**
+   * Asks to claim keys for a transaction, and to send them.
+   *
+   * @param leases the leases of which the group needs copies for the transaction
+   */
+  public record TakeClaim(ClaimStep.Take take, List<Long> leases) implements Question {
     /** Keeps its own copy of the list. */
-    public Obey {
-      directory = List.copyOf(directory);
+    public TakeClaim {
+      leases = List.copyOf(leases);
     }
   }
-
-  /** A question about a watch. */
-  public sealed interface OfWatch extends Question {}
-
-  /** Asks for the size and the leader of the group. */
-  public record Describe() implements Question {}
-
-  /**
-   * Asks for a watch of keys.
-   *
-   * @param arrival the move with which the keys came, after which the watch goes on; null if it
-   *     begins
-   */
-  public record Watch(WatchQuery query, @Nullable Move arrival) implements OfWatch {}
-
-  /**
-   * Asks for the next signals of a watch, and waits for a while if there are none.
-   *
-   * @param received the number of signals that have arrived so far, and need not come again
-   */
-  public record Listen(long watch, long received) implements OfWatch {}
-
-  /** Asks a watch to report its progress. */
-  public record AskProgress(long watch) implements OfWatch {}
-
-  /** Ends a watch. */
-  public record Unwatch(long watch) implements OfWatch {}
 }

@@ -3,20 +3,34 @@ package io.raftkv.application.visit;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.RangeDeletionReply;
+import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.TxnReply;
-import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.state.Changes;
-import io.raftkv.domain.state.KeyChange;
-import java.util.ArrayList;
+import io.raftkv.domain.state.KeyEntry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The answer of another node. */
-public sealed interface VisitReply {
+public sealed interface VisitReply
+    permits VisitReply.Written,
+        VisitReply.Ran,
+        VisitReply.RanOrdered,
+        VisitReply.RangeDeleted,
+        VisitReply.Found,
+        VisitReply.Listed,
+        VisitReply.Holds,
+        VisitReply.Keys,
+        VisitReply.CopyEnded,
+        VisitReply.Recalled,
+        VisitReply.Claimed,
+        VisitReply.Absent,
+        VisitReply.Lost,
+        WatchReply,
+        SurveyReply {
   /** Returns why a write was not done; null if it was done, or if this answers something else. */
   default @Nullable WriteReply failure() {
     return switch (this) {
@@ -25,6 +39,17 @@ public sealed interface VisitReply {
       case RanOrdered(OrderedTxnReply.Failed(WriteReply why)) -> why;
       case RangeDeleted(RangeDeletionReply.Stopped(long _, WriteReply why)) -> why;
       default -> null;
+    };
+  }
+
+  /** Returns why the node did nothing; null if it has done what was asked, or may have. */
+  default @Nullable Refusal refusal() {
+    return switch (this) {
+      case Found(ReadFailure.Refused(Refusal why), long _) -> why;
+      case Listed(ReadFailure.Refused(Refusal why), long _) -> why;
+      case Absent _ -> Refusal.MOVED;
+      case Lost(boolean mayBeDone, String _) when !mayBeDone -> Refusal.NO_LEADER;
+      default -> failure() instanceof WriteReply.Refused(Refusal why) ? why : null;
     };
   }
 
@@ -62,8 +87,8 @@ public sealed interface VisitReply {
     }
   }
 
-  /** Says whether the group serves the key; or why it cannot say it now. */
-  record Holds(boolean key, @Nullable Refusal refusal) implements VisitReply {}
+  /** Says whether the group serves the keys; or why it cannot say it now. */
+  record Holds(boolean all, @Nullable Refusal refusal) implements VisitReply {}
 
   /** Lists keys; or says why that is impossible now. */
   record Keys(List<Key> keys, @Nullable Refusal refusal) implements VisitReply {
@@ -76,69 +101,21 @@ public sealed interface VisitReply {
   /** Says how many keys left with a lease. */
   record CopyEnded(int keys) implements VisitReply {}
 
-  /** Says by which revision of the directory the group judges from now on. */
-  record Obeys(long directoryRevision) implements VisitReply {}
+  /** Tells the outcome of a request, if the group has applied it; or why it cannot tell now. */
+  record Recalled(@Nullable Outcome outcome, @Nullable Refusal refusal) implements VisitReply {}
 
   /**
-   * Describes the group.
+   * Says that keys are claimed.
    *
-   * @param leaderId the node that leads it; null while there is none
+   * @param entries those of the keys that exist
+   * @param directoryRevision as in {@link Found}
+   * @param roomBytes the memory that the keys of the group may still take
    */
-  record Description(long keys, long bytes, long revision, @Nullable String leaderId)
-      implements VisitReply {}
-
-  /**
-   * Passes on signals of a watch.
-   *
-   * @param watch the id of the watch at the node that answers
-   */
-  record Signals(long watch, List<Signal> signals) implements VisitReply {
+  record Claimed(List<KeyEntry> entries, long directoryRevision, long roomBytes)
+      implements VisitReply {
     /** Keeps its own copy of the list. */
-    public Signals {
-      signals = List.copyOf(signals);
-    }
-  }
-
-  /** A signal of a watch. */
-  sealed interface Signal {
-    /**
-     * Passes on a {@link WatchSignal.Changed}.
-     *
-     * @param shown the positions of the changes that the watcher is to see
-     */
-    record Changed(Changes of, List<Integer> shown) implements Signal {
-      /** Keeps its own copy of the list. */
-      public Changed {
-        shown = List.copyOf(shown);
-      }
-    }
-
-    /** Passes on any other signal. */
-    record Other(WatchSignal signal) implements Signal {}
-
-    /** Returns the signal in the form for other nodes. */
-    static Signal of(WatchSignal signal) {
-      if (!(signal instanceof WatchSignal.Changed(Changes of, List<KeyChange> shown))) {
-        return new Other(signal);
-      }
-      List<Integer> positions = new ArrayList<>();
-      int from = 0;
-      for (KeyChange change : shown) { // both lists have the same order
-        while (!of.changes().get(from).key().equals(change.key())) {
-          from++;
-        }
-        positions.add(from);
-      }
-      return new Changed(of, positions);
-    }
-
-    /** Returns the signal as watchers know it. */
-    default WatchSignal get() {
-      return switch (this) {
-        case Changed(Changes of, List<Integer> shown) ->
-            new WatchSignal.Changed(of, shown.stream().map(of.changes()::get).toList());
-        case Other(WatchSignal signal) -> signal;
-      };
+    public Claimed {
+      entries = List.copyOf(entries);
     }
   }
 

@@ -5,6 +5,7 @@ import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.service.LeaseClock;
+import io.raftkv.application.shard.ClaimRecovery;
 import io.raftkv.application.shard.DirectorySpread;
 import io.raftkv.application.shard.LeaseCopies;
 import io.raftkv.application.shard.ShardMembers;
@@ -153,7 +154,8 @@ final class Ticks {
     every(SHARDS, new DirectorySpread(shards)::lookAfterOwn);
     every(MEMBERS, new ShardMembers(shards, System::nanoTime)::look);
     every(MEMBERS, planner::look);
-    every(MEMBERS, shards.distant()::look);
+    every(MEMBERS, shards.distant().survey()::look);
+    every(SHARDS, new ClaimRecovery(shards, System::nanoTime)::look);
   }
 
   private void moveKeys() {

@@ -44,7 +44,22 @@ public record Branches(List<Condition> conditions, List<Step> then, List<Step> o
    * sees an absent key: the version and the revisions are 0, and no comparison of the value holds.
    */
   public record Condition(
-      KeyRange range, Comparison.Relation relation, Comparison.Operand operand) {}
+      KeyRange range, Comparison.Relation relation, Comparison.Operand operand) {
+    private static final Comparison.Operand LEAST = new Comparison.Operand.Version(Long.MIN_VALUE);
+
+    /**
+     * Returns a condition that always holds. It only makes the command depend on the keys, so that
+     * a group applies it only while it serves them.
+     */
+    public static Condition naming(KeyRange range) {
+      return new Condition(range, Comparison.Relation.GREATER, LEAST);
+    }
+
+    /** Returns whether the condition holds for any keys. */
+    public boolean alwaysHolds() {
+      return relation == Comparison.Relation.GREATER && operand.equals(LEAST);
+    }
+  }
 
   /** A part of a list, applied after the parts before it. */
   public sealed interface Step {

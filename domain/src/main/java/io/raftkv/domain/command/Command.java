@@ -35,7 +35,8 @@ public sealed interface Command {
   }
 
   /** A command that the store itself creates. No client sends such a command. */
-  sealed interface Internal extends Command permits Expire, NameStore, EndLeases, ForShards {}
+  sealed interface Internal extends Command
+      permits Expire, NameStore, EndLeases, ForShards, ForClaims {}
 
   /**
    * Sets a key's value, deadline and lease. A compare-and-set is a put with a precondition.
@@ -224,6 +225,9 @@ public sealed interface Command {
   /** Changes which keys a group serves, or moves keys between groups. */
   record ForShards(ShardStep step) implements Internal {}
 
+  /** Takes a step of a transaction over several shards. */
+  record ForClaims(ClaimStep step) implements Internal {}
+
   /**
    * Gives the store its identity. A store that has an identity keeps it.
    *
@@ -287,34 +291,12 @@ public sealed interface Command {
    */
   record OverdueLease(long id, long grantIndex) {}
 
-  /** The number of keys that a command counts for if only its application tells the number. */
-  int WRITES_OF_RANGE_MAX = 1_000;
-
   /**
    * Returns the largest number of keys that the command can write; an estimate for a command over
    * ranges. A lease counts as one key.
    */
   static int writes(Command command) {
-    return switch (command) {
-      case Put _, Delete _, SetDeadline _ -> 1;
-      case Batch batch -> batch.changes().size();
-      case Txn txn -> Math.max(txn.then().size(), txn.otherwise().size());
-      case Once once -> writes(once.command());
-      case SentBy sent -> writes(sent.command());
-      case ChangeAccess _, NameStore _ -> 1;
-      case Expire expire -> expire.lapsed().size();
-      case ForShards(ShardStep step) ->
-          switch (step) {
-            case ShardStep.Adopt adopt -> Math.max(1, adopt.arrivals().size());
-            case ShardStep.Discard discard -> Math.min(discard.keysAtMost(), WRITES_OF_RANGE_MAX);
-            default -> 1;
-          };
-      case ForLease _ -> 1;
-      case EndLeases end -> end.leases().size();
-      case DeleteRange delete -> Math.min(delete.keysAtMost(), WRITES_OF_RANGE_MAX);
-      case OrderedTxn txn -> txn.branches().writes();
-      case Compact _, LeapAhead _ -> 1;
-    };
+    return CommandSize.writes(command);
   }
 
   /**
@@ -322,54 +304,6 @@ public sealed interface Command {
    * never less than the size of the command's keys and values.
    */
   static int approximateBytes(Command command) {
-    return switch (command) {
-      case Put put -> 48 + put.key().size() + put.value().size();
-      case Delete delete -> 32 + delete.key().size();
-      case SetDeadline set -> 32 + set.key().size();
-      case Batch batch -> 16 + approximateBytes(batch.changes());
-      case Txn txn -> {
-        int sum = 24 + approximateBytes(txn.then()) + approximateBytes(txn.otherwise());
-        for (Comparison comparison : txn.comparisons()) {
-          sum += 32 + comparison.key().size();
-          if (comparison.operand() instanceof Comparison.Operand.Content(Value value)) {
-            sum += value.size();
-          }
-        }
-        yield sum;
-      }
-      case Once once -> 16 + once.id().client().length() + approximateBytes(once.command());
-      case SentBy sent -> 64 + approximateBytes(sent.command());
-      case ChangeAccess access -> access.change().approximateBytes();
-      case NameStore _ -> 16;
-      case Expire expire -> {
-        int sum = 16;
-        for (Lapsed lapsed : expire.lapsed()) {
-          sum += 16 + lapsed.key().size();
-        }
-        yield sum;
-      }
-      case ForShards(ShardStep step) -> step.approximateBytes();
-      case ForLease _ -> 32;
-      case EndLeases end -> 32 + 16 * end.leases().size();
-      case DeleteRange delete -> 48 + bytes(delete.ranges());
-      case OrderedTxn txn -> 16 + txn.branches().approximateBytes();
-      case Compact _, LeapAhead _ -> 16;
-    };
-  }
-
-  private static int bytes(List<KeyRange> ranges) {
-    int sum = 0;
-    for (KeyRange range : ranges) {
-      sum += 32 + range.boundBytes();
-    }
-    return sum;
-  }
-
-  private static int approximateBytes(List<Change> changes) {
-    int sum = 0;
-    for (Change change : changes) {
-      sum += approximateBytes(change);
-    }
-    return sum;
+    return CommandSize.approximateBytes(command);
   }
 }

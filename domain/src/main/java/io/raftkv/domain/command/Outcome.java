@@ -181,11 +181,14 @@ public sealed interface Outcome {
    */
   record RevisionNotReached(long storeRevision) implements Outcome {}
 
-  /** Another group serves some of the command's keys. Nothing was changed. */
+  /**
+   * Another group serves some of the command's keys, or a transaction over several shards has
+   * claimed them. Nothing was changed.
+   */
   record Elsewhere() implements Outcome {}
 
   /**
-   * A {@link Command.ForShards} was applied, or had been before.
+   * A {@link Command.ForShards} or {@link Command.ForClaims} was applied, or had been before.
    *
    * @param number the id of an added shard, the new attempt of an advanced one, the number of
    *     discarded keys, or otherwise the group's revision
@@ -198,4 +201,15 @@ public sealed interface Outcome {
 
   /** The command concerns more keys or bytes than it may at once. Nothing was changed. */
   record TooManyKeys() implements Outcome {}
+
+  /** Returns the outcome of a change of several keys with another revision. */
+  default Outcome at(long revision) {
+    return switch (this) {
+      case BatchApplied batch -> new BatchApplied(revision, batch.versions());
+      case TxnApplied txn -> new TxnApplied(revision, txn.succeeded(), txn.effects());
+      case OrderedTxnApplied txn -> new OrderedTxnApplied(revision, txn.path(), txn.effects());
+      case RangeDeleted deleted -> new RangeDeleted(revision, deleted.keys(), deleted.next());
+      default -> this;
+    };
+  }
 }

@@ -1,9 +1,12 @@
 package io.raftkv.domain.shard;
 
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A row in the table of shards, which the first group holds. Each shard has a group of its own. The
@@ -15,6 +18,9 @@ import java.util.TreeMap;
  * @param sinceMillis the replicated time at which this stage began, in milliseconds since the epoch
  * @param replicas the addresses of the nodes that are to hold the keys, by name. The first ones
  *     create the shard's group, which has to follow each later change; empty on a standalone server
+ * @param partner the group from which the keys came, or to which they go in the end; 0 for the
+ *     first one
+ * @param automatic whether the cluster made the shard by itself, and so may merge it by itself
  */
 public record Shard(
     long id,
@@ -22,19 +28,21 @@ public record Shard(
     Stage stage,
     long attempt,
     long sinceMillis,
-    Map<String, String> replicas)
+    Map<String, String> replicas,
+    long partner,
+    boolean automatic)
     implements ShardEntry {
   /** The part of its life in which a shard is. */
   public enum Stage {
-    /** The keys move from the first group to the shard's own. */
+    /** The keys move from the partner to the shard's own group. */
     FILLING(0),
     /** The shard's group has the keys. */
     SERVING(1),
-    /** The keys move back to the first group. */
+    /** The keys move on to the partner. */
     RETURNING(2),
     /**
-     * The first group has the keys again. The shard's group remains for a while: clients may repeat
-     * requests that it has answered, and slow watches still read its history.
+     * The partner has the keys. The shard's group remains for a while: clients may repeat requests
+     * that it has answered, and slow watches still read its history.
      */
     ENDED(3);
 
@@ -53,19 +61,37 @@ public record Shard(
   /** Sorts the replicas. Rejects impossible values. */
   public Shard {
     replicas = Collections.unmodifiableSortedMap(new TreeMap<>(replicas));
-    if (id < 1 || attempt < 0 || sinceMillis < 0 || range.isEmpty()) {
+    if (id < 1
+        || attempt < 0
+        || sinceMillis < 0
+        || range.isEmpty()
+        || partner < 0
+        || partner == id) {
       throw new IllegalArgumentException("an impossible shard");
     }
   }
 
+  /** Creates a shard that an operator has split from the first group. */
+  public Shard(
+      long id,
+      KeyRange range,
+      Stage stage,
+      long attempt,
+      long sinceMillis,
+      Map<String, String> replicas) {
+    this(id, range, stage, attempt, sinceMillis, replicas, 0, false);
+  }
+
   /** Returns the same shard in another stage. */
   public Shard in(Stage next, long nowMillis) {
-    return next == stage ? this : new Shard(id, range, next, attempt, nowMillis, replicas);
+    return next == stage
+        ? this
+        : new Shard(id, range, next, attempt, nowMillis, replicas, partner, automatic);
   }
 
   /** Returns the same shard on other nodes. */
   public Shard on(Map<String, String> nodes) {
-    return new Shard(id, range, stage, attempt, sinceMillis, nodes);
+    return new Shard(id, range, stage, attempt, sinceMillis, nodes, partner, automatic);
   }
 
   /** Returns whether the keys are in the shard's group, or on their way from it or to it. */
@@ -80,6 +106,42 @@ public record Shard(
 
   /** Returns the same shard in a later attempt. */
   public Shard withAttempt(long next) {
-    return new Shard(id, range, stage, next, sinceMillis, replicas);
+    return new Shard(id, range, stage, next, sinceMillis, replicas, partner, automatic);
+  }
+
+  /** Returns the same shard with more or fewer keys. */
+  public Shard over(KeyRange keys) {
+    return new Shard(id, keys, stage, attempt, sinceMillis, replicas, partner, automatic);
+  }
+
+  /** Returns the same shard as it begins to give its keys to another group. */
+  public Shard mergingInto(long group, long nowMillis) {
+    return new Shard(id, range, Stage.RETURNING, attempt, nowMillis, replicas, group, automatic);
+  }
+
+  /** Returns whether the keys are on their way between two groups. */
+  public boolean isMoving() {
+    return stage == Stage.FILLING || stage == Stage.RETURNING;
+  }
+
+  /** Returns the group that gives the keys away in the current move, or did so in the last one. */
+  public long source() {
+    return move().back() ? id : partner;
+  }
+
+  /** Returns the group that takes the keys in the current move, or did so in the last one. */
+  public long target() {
+    return move().back() ? partner : id;
+  }
+
+  /** Returns whether the keys are on their way from this group or to it. */
+  public boolean occupies(long group) {
+    return isMoving() && (group == id || group == partner);
+  }
+
+  /** Returns the one range that both shards make together; null if they are no neighbours. */
+  public @Nullable KeyRange joined(Shard other) {
+    List<KeyRange> both = KeyRanges.of(List.of(range, other.range)).parts();
+    return other.id != id && both.size() == 1 ? both.getFirst() : null;
   }
 }

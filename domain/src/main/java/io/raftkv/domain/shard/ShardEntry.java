@@ -1,9 +1,18 @@
 package io.raftkv.domain.shard;
 
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import java.util.List;
 
 /** An entry of a group's state that says which keys are whose. */
-public sealed interface ShardEntry permits ShardEntry.Holding, ShardEntry.LastId, Shard {
+public sealed interface ShardEntry
+    permits ShardEntry.Holding,
+        ShardEntry.LastId,
+        ShardEntry.Together,
+        ShardEntry.Handover,
+        ShardEntry.ClaimGate,
+        Shard,
+        Claim {
   /**
    * The keys that the group serves. A group without this entry serves all keys.
    *
@@ -27,4 +36,37 @@ public sealed interface ShardEntry permits ShardEntry.Holding, ShardEntry.LastId
       }
     }
   }
+
+  /**
+   * Keys that always stay in one group.
+   *
+   * @param quotaBytes the memory that the keys may use while they are a shard of their own; 0 for
+   *     no limit of their own
+   */
+  record Together(KeyRange range, long quotaBytes) implements ShardEntry {
+    /** Brings the range into its usual form. Rejects impossible values. */
+    public Together {
+      List<KeyRange> parts = KeyRanges.of(List.of(range)).parts();
+      if (parts.isEmpty() || quotaBytes < 0) {
+        throw new IllegalArgumentException("impossible keys to keep together");
+      }
+      range = parts.getFirst();
+    }
+  }
+
+  /**
+   * A move that has ended lately. Clients may still repeat writes that only its source remembers.
+   *
+   * @param source the group that had the keys before
+   * @param attempt the attempt in which the source gave the keys away
+   */
+  record Handover(KeyRange range, long source, long attempt, long atMillis) implements ShardEntry {}
+
+  /**
+   * The terms on which a group takes claims.
+   *
+   * @param granted the number of claims that the group has ever granted
+   * @param pausedUntilMillis the replicated time before which the group grants no more
+   */
+  record ClaimGate(long granted, long pausedUntilMillis) implements ShardEntry {}
 }

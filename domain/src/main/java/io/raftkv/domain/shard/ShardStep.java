@@ -21,14 +21,21 @@ public sealed interface ShardStep {
   sealed interface ForTable extends ShardStep {}
 
   /**
-   * Adds a shard. It is refused if the range is not wholly in the first group.
+   * Adds a shard. It is refused unless {@link ShardMap#sourceOf} finds a group that can give the
+   * keys away.
    *
    * @param replicas as in {@link Shard#replicas}
+   * @param automatic as in {@link Shard#automatic}
    */
-  record Add(KeyRange range, Map<String, String> replicas) implements ForTable {
+  record Add(KeyRange range, Map<String, String> replicas, boolean automatic) implements ForTable {
     /** Copies the map. */
     public Add {
       replicas = Map.copyOf(replicas);
+    }
+
+    /** Creates the step for an operator. */
+    public Add(KeyRange range, Map<String, String> replicas) {
+      this(range, replicas, false);
     }
   }
 
@@ -47,10 +54,29 @@ public sealed interface ShardStep {
     }
   }
 
-  /** Removes a shard that has ended. */
+  /**
+   * Begins to give all keys of a shard away. It is refused unless {@link ShardMap#canMerge}.
+   *
+   * @param into a neighbour of the shard, or 0 for the first group
+   */
+  record Merge(long id, long into) implements ForTable {}
+
+  /**
+   * Keeps keys in one group from now on, or changes their quota. It is refused if they are in
+   * several already.
+   */
+  record KeepTogether(ShardEntry.Together keys) implements ForTable {}
+
+  /** Ends a {@link KeepTogether} of exactly this range. It is refused if there was none. */
+  record LetSplit(KeyRange range) implements ForTable {}
+
+  /** Removes a shard that has ended, or one whose keys have not begun to move to it. */
   record Remove(long id) implements ForTable {}
 
-  /** The group no longer serves the keys of the range. */
+  /**
+   * The group no longer serves the keys of the range. While some of them are claimed, the step only
+   * pauses further claims, and must be repeated.
+   */
   record Release(long attempt, Move move, KeyRange range) implements ShardStep {}
 
   /**
@@ -108,7 +134,9 @@ public sealed interface ShardStep {
   /** Returns the approximate size in memory and in the log, in bytes. */
   default int approximateBytes() {
     return switch (this) {
-      case Add(KeyRange range, var replicas) -> 64 + range.boundBytes() + 128 * replicas.size();
+      case KeepTogether keep -> 64 + keep.keys().range().boundBytes();
+      case LetSplit let -> 64 + let.range().boundBytes();
+      case Add(KeyRange range, var replicas, _) -> 64 + range.boundBytes() + 128 * replicas.size();
       case Place place -> 64 + 128 * place.replicas().size();
       case Release release -> 64 + release.range().boundBytes();
       case Hold hold -> 64 + hold.range().boundBytes();
@@ -122,7 +150,7 @@ public sealed interface ShardStep {
       }
       case AdoptDirectory directory -> 64 + 512 * directory.entries().size();
       case EndCopies end -> 64 + 16 * end.leases().size();
-      case Advance _, Remove _, CopyLease _ -> 64;
+      case Advance _, Merge _, Remove _, CopyLease _ -> 64;
     };
   }
 }

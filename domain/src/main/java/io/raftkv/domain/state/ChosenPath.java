@@ -49,6 +49,9 @@ public final class ChosenPath {
   }
 
   private boolean holds(Branches.Condition condition) {
+    if (condition.alwaysHolds()) {
+      return true;
+    }
     List<KeyEntry> failed = new ArrayList<>();
     boolean hasKeys =
         scan(

@@ -6,6 +6,7 @@ import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -75,6 +76,10 @@ final class KeyWriter {
 
   ChangeHistory history() {
     return history;
+  }
+
+  Claims claims() {
+    return territory.claims();
   }
 
   KeyCounter counter() {
@@ -266,7 +271,8 @@ final class KeyWriter {
       VersionedValue current = live(keySpace.newest(lapsed.key()));
       if (current != null
           && current.modRevision() == lapsed.revision()
-          && territory.holds(lapsed.key())) {
+          && territory.holds(lapsed.key())
+          && !claims().block(KeyRange.of(lapsed.key()))) {
         if (expired == 0) {
           revision++;
         }

@@ -32,4 +32,9 @@ public record Lease(long id, long timeToLiveMillis, long grantIndex) {
   public long timeToLiveOfCopies() {
     return isCopy() ? timeToLiveMillis : COPY + grantIndex;
   }
+
+  /** Returns the index of the first group's entry that granted the lease which this one copies. */
+  public long grantIndexOfOriginal() {
+    return timeToLiveOfCopies() - COPY;
+  }
 }

@@ -58,13 +58,17 @@ final class LeaseWriter {
     var _ = grant(new Command.GrantLease(copy.id(), copy.timeToLiveMillis()));
   }
 
-  /** Takes over a lease. One with the same id that is not the same ends first. */
-  void copy(Arrival.LeaseCopy copy) {
-    Lease known = leases.get(copy.id());
-    if (known != null && known.timeToLiveMillis() != copy.timeToLiveMillis()) {
-      var _ = end(List.of(known), KeyChange.Kind.EXPIRE);
+  /** Ends copies of earlier leases with the same ids, and returns whether there were any. */
+  boolean endOutdated(List<Arrival.LeaseCopy> copies) {
+    Set<Lease> outdated = new LinkedHashSet<>();
+    for (Arrival.LeaseCopy copy : copies) {
+      Lease known = leases.get(copy.id());
+      if (known != null && known.timeToLiveMillis() < copy.timeToLiveMillis()) {
+        outdated.add(known);
+      }
     }
-    adopt(copy);
+    var _ = end(outdated, KeyChange.Kind.EXPIRE);
+    return !outdated.isEmpty();
   }
 
   /** Ends these copies, except for those that have been replaced. */
@@ -80,6 +84,9 @@ final class LeaseWriter {
 
   Outcome revoke(Command.RevokeLease revoke) {
     Lease lease = leases.get(revoke.id());
+    if (lease != null && isClaimed(lease)) {
+      return new Outcome.Elsewhere();
+    }
     return lease == null ? new Outcome.LeaseNotFound() : end(List.of(lease), KeyChange.Kind.DELETE);
   }
 
@@ -97,7 +104,13 @@ final class LeaseWriter {
     return end(overdue, KeyChange.Kind.EXPIRE);
   }
 
-  private Outcome end(Collection<Lease> ended, KeyChange.Kind kind) {
+  private boolean isClaimed(Lease lease) {
+    return keys.claims().blockAny(leases.keys(lease.id()));
+  }
+
+  /** Ends the leases. A lease stays while a transaction relies on one of its keys. */
+  private Outcome end(Collection<Lease> due, KeyChange.Kind kind) {
+    List<Lease> ended = due.stream().filter(lease -> !isClaimed(lease)).toList();
     ended.forEach(leases::remove); // first, so that nobody finds a lease that has lost its keys
     int removed = keys.removeKeysOf(ended, kind);
     for (Lease lease : ended) {

@@ -85,23 +85,35 @@ final class RequestLedger {
    * @param name the client's name, as in {@link ClientRequests#client}
    */
   @Nullable Outcome answer(String name, Command.Once once) {
-    PackedRequests client = clients.get(name);
-    if (client == null) {
-      return clients.size() < limits.clients() ? null : new Outcome.TooManyClients();
+    if (!hasRoomFor(name)) {
+      return new Outcome.TooManyClients();
     }
-    long sequence = once.id().sequence();
-    Outcome outcome = client.outcome(sequence);
-    if (outcome != null) {
-      return fits(once.command(), outcome) ? outcome : new Outcome.RequestIdReused();
-    }
-    return sequence <= client.forgottenUpTo()
-        ? new Outcome.RequestForgotten(client.forgottenUpTo())
-        : null;
+    Outcome known = recall(name, once.id().sequence());
+    return known == null ? null : answerOf(once.command(), known);
+  }
+
+  /** Returns whether a request of this client can be remembered. */
+  boolean hasRoomFor(String name) {
+    return clients.size() < limits.clients() || clients.containsKey(name);
   }
 
   /** Returns the outcome of an earlier request, or null if there was none. */
-  synchronized @Nullable Outcome recall(String name, Command.Once once) {
-    return clients.containsKey(name) ? answer(name, once) : null;
+  synchronized @Nullable Outcome recall(String name, long sequence) {
+    PackedRequests client = clients.get(name);
+    if (client == null) {
+      return null;
+    }
+    Outcome outcome = client.outcome(sequence);
+    return outcome == null && sequence <= client.forgottenUpTo()
+        ? new Outcome.RequestForgotten(client.forgottenUpTo())
+        : outcome;
+  }
+
+  /** Returns the answer to a command whose id has had this outcome before. */
+  static Outcome answerOf(Command command, Outcome known) {
+    return known instanceof Outcome.RequestForgotten || fits(command, known)
+        ? known
+        : new Outcome.RequestIdReused();
   }
 
   /** Returns whether the command can have this outcome. */

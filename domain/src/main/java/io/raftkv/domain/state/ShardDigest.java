@@ -2,11 +2,16 @@ package io.raftkv.domain.state;
 
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.Claim;
+import io.raftkv.domain.shard.Edit;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the entries about shards as the bytes that the {@link StateHash} covers. */
@@ -14,46 +19,84 @@ final class ShardDigest {
   /** Tells these entries from all others, which begin with other numbers. */
   private static final int SHARD = -9;
 
-  private static final int FIXED_BYTES = 64;
+  private ByteBuffer out = ByteBuffer.allocate(256).putInt(SHARD);
 
   private ShardDigest() {}
 
   static ByteBuffer of(ShardEntry entry) {
-    List<KeyRange> ranges =
-        switch (entry) {
-          case ShardEntry.Holding holding -> holding.held().parts();
-          case ShardEntry.LastId _ -> List.of();
-          case Shard shard -> List.of(shard.range());
-        };
-    int bytes = ranges.stream().mapToInt(range -> FIXED_BYTES + range.boundBytes()).sum();
-    byte[] replicas =
-        entry instanceof Shard shard
-            ? shard.replicas().toString().getBytes(StandardCharsets.UTF_8)
-            : new byte[0];
-    ByteBuffer out = ByteBuffer.allocate(FIXED_BYTES + bytes + replicas.length).putInt(SHARD);
+    ShardDigest digest = new ShardDigest();
+    digest.write(entry);
+    return digest.out.flip();
+  }
+
+  private void write(ShardEntry entry) {
     switch (entry) {
-      case ShardEntry.Holding holding -> out.put((byte) 1).putLong(holding.attempt());
-      case ShardEntry.LastId(long id) -> out.put((byte) 2).putLong(id);
-      case Shard shard ->
-          out.put((byte) 3)
-              .putLong(shard.id())
-              .putLong(shard.attempt())
-              .putLong(shard.sinceMillis())
-              .put((byte) shard.stage().code());
+      case ShardEntry.Holding(KeyRanges held, long attempt) ->
+          head(1, attempt).ranges(held.parts());
+      case ShardEntry.LastId(long id) -> head(2, id).ranges(List.of());
+      case Shard shard -> {
+        head(3, shard.id(), shard.attempt(), shard.sinceMillis())
+            .head(shard.stage().code())
+            .ranges(List.of(shard.range()));
+        byte[] replicas = shard.replicas().toString().getBytes(StandardCharsets.UTF_8);
+        room(replicas.length).put(replicas);
+        if (shard.partner() != 0 || shard.automatic()) {
+          head(shard.automatic() ? 1 : 0, shard.partner());
+        }
+      }
+      case ShardEntry.Together(KeyRange range, long quota) -> head(4, quota).ranges(List.of(range));
+      case ShardEntry.Handover(KeyRange range, long source, long attempt, long at) ->
+          head(5, source, attempt, at).ranges(List.of(range));
+      case ShardEntry.ClaimGate(long granted, long until) -> head(6, granted, until);
+      case Claim(UUID id, long home, KeyRanges keys, List<Claim.Share> owed) -> {
+        head(7, id.getMostSignificantBits(), id.getLeastSignificantBits(), home)
+            .ranges(keys.parts());
+        for (Claim.Share share : owed) {
+          head(0, share.group());
+          share.edits().forEach(this::edit);
+        }
+      }
     }
-    out.putInt(ranges.size());
+  }
+
+  private void edit(Edit edit) {
+    head(1).ranges(List.of(edit.range()));
+    if (edit instanceof Edit.Put(_, Value value, long deadline, long lease)) {
+      head(2, deadline, lease, value == null ? -1 : value.size());
+      if (value != null) {
+        value.writeTo(room(value.size()));
+      }
+    }
+  }
+
+  private ShardDigest head(int kind, long... numbers) {
+    room(1).put((byte) kind);
+    for (long number : numbers) {
+      room(Long.BYTES).putLong(number);
+    }
+    return this;
+  }
+
+  private void ranges(List<KeyRange> ranges) {
+    room(Integer.BYTES).putInt(ranges.size());
     for (KeyRange range : ranges) {
-      bound(range.from(), range.fromInclusive(), out);
-      bound(range.to(), range.toInclusive(), out);
+      bound(range.from(), range.fromInclusive());
+      bound(range.to(), range.toInclusive());
     }
-    return out.put(replicas).flip();
   }
 
   /** Writes a bound of a range. The length is -1 if the range has no bound there. */
-  private static void bound(@Nullable Key key, boolean inclusive, ByteBuffer out) {
-    out.put((byte) (inclusive ? 1 : 0)).putInt(key == null ? -1 : key.size());
+  private void bound(@Nullable Key key, boolean inclusive) {
+    room(1 + Integer.BYTES).put((byte) (inclusive ? 1 : 0)).putInt(key == null ? -1 : key.size());
     if (key != null) {
-      key.writeTo(out);
+      key.writeTo(room(key.size()));
     }
+  }
+
+  private ByteBuffer room(int bytes) {
+    if (out.remaining() < bytes) {
+      out = ByteBuffer.allocate(2 * out.capacity() + bytes).put(out.flip());
+    }
+    return out;
   }
 }

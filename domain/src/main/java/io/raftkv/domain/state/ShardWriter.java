@@ -6,15 +6,16 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Arrival;
-import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 
 /** Applies the steps by which shards come, go and get their keys. Apply thread only. */
 final class ShardWriter {
   private static final Outcome REFUSED = new Outcome.ShardStepRefused();
+
+  /** The time without new claims, in which the open ones can end before a release. */
+  private static final long PAUSE_MILLIS = 500;
 
   private final Territory territory;
   private final KeyWriter keys;
@@ -31,13 +32,16 @@ final class ShardWriter {
   /** Applies a step that does not concern the directory. */
   Outcome apply(ShardStep step) {
     return switch (step) {
-      case ShardStep.ForTable change -> apply(change);
+      case ShardStep.ForTable change -> TableWriter.apply(change, territory, nowMillis);
       case ShardStep.Release release -> release(release);
       case ShardStep.Adopt adopt -> adopt(adopt);
       case ShardStep.Hold hold -> hold(hold);
       case ShardStep.Discard discard -> discard(discard);
       case ShardStep.CopyLease(Arrival.LeaseCopy lease) -> {
-        leases.copy(lease);
+        if (leases.endOutdated(List.of(lease)) && keys.leases().get(lease.id()) != null) {
+          yield new Outcome.Elsewhere(); // keys of the earlier lease are claimed
+        }
+        leases.adopt(lease);
         yield done(keys.revision());
       }
       case ShardStep.EndCopies(List<Arrival.LeaseCopy> copies) -> leases.endCopies(copies);
@@ -50,56 +54,17 @@ final class ShardWriter {
     return new Outcome.ShardStepDone(number, false);
   }
 
-  private Outcome apply(ShardStep.ForTable step) {
-    return switch (step) {
-      case ShardStep.Add add -> {
-        KeyRange range = add.range();
-        boolean isFree =
-            !range.isEmpty()
-                && territory.held().covers(range)
-                && territory.shards().stream()
-                    .noneMatch(shard -> shard.isLive() && !shard.range().and(range).isEmpty());
-        yield isFree ? done(territory.add(add, nowMillis)) : REFUSED;
-      }
-      case ShardStep.Advance(long id, Shard.Stage stage, boolean nextAttempt) -> {
-        Shard shard = territory.shard(id);
-        boolean isBackTooEarly = // the first group may have released keys that the shard lacks
-            stage == Shard.Stage.RETURNING && shard != null && shard.stage() == Shard.Stage.FILLING;
-        if (shard == null || shard.stage().compareTo(stage) > 0 || isBackTooEarly) {
-          yield REFUSED;
-        }
-        Shard now = shard.in(stage, nowMillis);
-        Shard next = nextAttempt ? now.withAttempt(territory.nextAttempt()) : now;
-        territory.replace(shard, next);
-        yield done(next.attempt());
-      }
-      case ShardStep.Place(long id, Map<String, String> replicas) -> {
-        Shard shard = territory.shard(id);
-        if (shard == null || shard.attempt() == 0 || replicas.isEmpty()) {
-          yield REFUSED;
-        }
-        territory.replace(shard, shard.on(replicas));
-        yield done(id);
-      }
-      case ShardStep.Remove(long id) -> {
-        Shard shard = territory.shard(id);
-        if (shard != null && shard.isLive()) {
-          yield REFUSED;
-        }
-        if (shard != null) {
-          territory.replace(shard, null);
-        }
-        yield done(id);
-      }
-    };
-  }
-
   private Outcome release(ShardStep.Release release) {
     if (release.attempt() < territory.attempt()) {
       return REFUSED;
     }
     KeyRange range = release.range();
+    if (territory.claims().touch(range)) {
+      territory.claims().pauseUntil(nowMillis + PAUSE_MILLIS);
+      return new Outcome.ShardStepDone(0, true);
+    }
     if (territory.held().covers(range)) {
+      territory.claims().pauseUntil(0);
       territory.journal().released(release.move(), range, keys.revision());
       keys.leaveOut(); // so that keys can be discarded at a revision after their last one
     }
@@ -125,6 +90,10 @@ final class ShardWriter {
     if (!territory.isLatest(adopt.attempt())
         || adopt.arrivals().stream().anyMatch(arrival -> territory.holds(arrival.key()))) {
       return REFUSED;
+    }
+
+    if (leases.endOutdated(adopt.leases())) {
+      return new Outcome.Elsewhere(); // that takes a revision, so the step must come again
     }
     adopt.leases().forEach(leases::adopt);
     keys.reach(adopt.revision());

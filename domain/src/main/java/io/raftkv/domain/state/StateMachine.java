@@ -7,6 +7,7 @@ import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Resolution;
+import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.CommandPolicy;
@@ -167,6 +168,7 @@ public final class StateMachine {
             hash.current(),
             storeId,
             false);
+    territory.claims().publish();
     keys.keySpace().compact(keys.revision());
     listener.published(view);
     return outcomes;
@@ -256,7 +258,7 @@ public final class StateMachine {
 
   private Outcome apply(Command command) {
     boolean isWrapped = command instanceof Command.Once || command instanceof Command.SentBy;
-    if (!isWrapped && !territory.holds(command)) {
+    if (!isWrapped && !territory.admits(command)) {
       return ELSEWHERE;
     }
     return switch (command) {
@@ -277,6 +279,8 @@ public final class StateMachine {
       case Command.RevokeLease revoke -> leases.revoke(revoke);
       case Command.EndLeases end -> leases.end(end);
       case Command.ForShards(ShardStep step) -> apply(step);
+      case Command.ForClaims(ClaimStep step) ->
+          new ClaimWriter(territory, keys, requests).apply(step);
       case Command.DeleteRange delete -> RangeRemoval.apply(keys, delete);
       case Command.OrderedTxn txn -> OrderedRun.apply(keys, txn);
       case Command.Compact compact -> keys.compact(compact);
@@ -284,23 +288,17 @@ public final class StateMachine {
     };
   }
 
-  /**
-   * Returns the outcome of the same request from before, as far as this replica knows; null if
-   * there was none.
-   */
-  public @Nullable Outcome recall(Command command) {
-    Command sent = command instanceof Command.SentBy by ? by.command() : command;
-    return sent instanceof Command.Once once
-        ? requests.recall(clientOf(command, once), once)
-        : null;
+  /** Returns the outcome of a client's request as far as this replica knows it, or null. */
+  public @Nullable Outcome recall(String client, long sequence) {
+    return requests.recall(client, sequence);
   }
 
-  /** Returns the name under which the client's requests are remembered. */
-  private static String clientOf(Command command, Command.Once once) {
-    String client = once.id().client();
-    return command instanceof Command.SentBy sent
-        ? sent.authority().actor().userId() + "/" + client
-        : client;
+  /** Returns why a client's command would be denied now, or null if it would not. */
+  public @Nullable Denial judge(Command command) {
+    if (command instanceof Command.SentBy sent) {
+      return denial(sent, view.clockMillis());
+    }
+    return isAnonymous(command) ? Denial.NO_CREDENTIAL : null;
   }
 
   private Outcome apply(ShardStep step) {
@@ -311,14 +309,13 @@ public final class StateMachine {
     return new ShardWriter(territory, keys, leases, requests.nowMillis()).apply(step);
   }
 
-  /** Applies a command with a sender. The sender's id keeps its request ids apart from others. */
   private Outcome sentBy(Command.SentBy sent) {
-    Denial denial = denial(sent);
+    Denial denial = denial(sent, requests.nowMillis());
     if (denial != null) {
       return new Outcome.Denied(denial);
     }
     return switch (sent.command()) {
-      case Command.Once once -> once(once, clientOf(sent, once));
+      case Command.Once once -> once(once, Retries.clientOf(sent.authority(), once.id()));
       case Command.ChangeAccess(AccessChange change) -> changeAccess(change, true);
       case Command other -> apply(other);
     };
@@ -338,13 +335,13 @@ public final class StateMachine {
    * directory itself is always checked again, and so is a revocation, since the keys of the lease
    * may have changed.
    */
-  private @Nullable Denial denial(Command.SentBy sent) {
+  private @Nullable Denial denial(Command.SentBy sent, long nowMillis) {
     if (sent.authority().directoryRevision() == directory.revision()
         && !(sent.command() instanceof Command.ChangeAccess)
         && !(sent.command() instanceof Command.RevokeLease)) {
       return null;
     }
-    return switch (directory.resolve(sent.authority().actor(), requests.nowMillis())) {
+    return switch (directory.resolve(sent.authority().actor(), nowMillis)) {
       case Resolution.Rejected(Denial why) -> why;
       case Resolution.Known(Principal caller) ->
           CommandPolicy.decide(caller, sent.command(), directory, leases()::keys)
@@ -379,19 +376,9 @@ public final class StateMachine {
       return known;
     }
     Outcome outcome = apply(once.command());
-    if (isWhole(outcome)) {
+    if (Retries.isFinal(outcome)) {
       requests.remember(client, once.id().sequence(), outcome);
     }
     return outcome;
-  }
-
-  /** Returns whether a retry must get the same outcome again, and not have anything applied. */
-  private static boolean isWhole(Outcome outcome) {
-    return switch (outcome) {
-      // Nothing was done, so a retry may do it.
-      case Outcome.LeaseNotFound _, Outcome.Elsewhere _ -> false;
-      case Outcome.RangeDeleted deleted -> deleted.next() == null; // else more commands complete it
-      default -> true;
-    };
   }
 }

@@ -5,12 +5,15 @@ import io.raftkv.domain.command.KeyNeed;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Claim;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardMap;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The keys that a group serves, and in the first group also the table of shards. The apply thread
@@ -19,13 +22,15 @@ import org.jspecify.annotations.Nullable;
 public final class Territory {
   private final StateHash hash;
   private volatile KeyRanges held = KeyRanges.ALL;
-  private volatile List<Shard> shards = List.of();
+  private volatile ShardMap map = ShardMap.EMPTY;
+  private final Claims claims;
   private final MoveJournal journal = new MoveJournal();
   private volatile long attempt;
   private long lastId;
 
   Territory(StateHash hash) {
     this.hash = hash;
+    this.claims = new Claims(hash);
   }
 
   /** Returns the keys that the group serves. */
@@ -33,19 +38,29 @@ public final class Territory {
     return held;
   }
 
-  /** Returns the latest attempt to move keys here. Apply thread only. */
-  long attempt() {
+  /** Returns the latest attempt to move keys from here or to here. */
+  public long attempt() {
     return attempt;
   }
 
   /** Returns the table of shards, by ascending id. */
   public List<Shard> shards() {
-    return shards;
+    return map.all();
+  }
+
+  /** Returns the table of shards. */
+  public ShardMap map() {
+    return map;
+  }
+
+  /** Returns the claims of transactions over several shards. */
+  public Claims claims() {
+    return claims;
   }
 
   /** Returns whether the group serves all keys, as a store that never had a shard. */
   public boolean isUndivided() {
-    return attempt == 0 && shards.isEmpty() && held.isAll();
+    return attempt == 0 && shards().isEmpty() && held.isAll();
   }
 
   /** Returns whether the group serves the key. */
@@ -65,10 +80,18 @@ public final class Territory {
     return journal;
   }
 
-  /** Returns whether the group serves all keys that the command can read or change. */
-  boolean holds(Command command) {
-    KeyRanges now = held;
-    return now.isAll() || KeyNeed.of(command).allMatch(need -> now.covers(need.range()));
+  /**
+   * Returns whether the group serves all keys that the command can read or change, and none is
+   * claimed.
+   */
+  boolean admits(Command command) {
+    return (held.isAll() && claims.open().isEmpty())
+        || KeyNeed.of(command).allMatch(need -> isFree(need.range()));
+  }
+
+  /** Returns whether the group serves all keys of the range, and none is claimed. */
+  boolean isFree(KeyRange range) {
+    return held.covers(range) && !claims.block(range);
   }
 
   /** Returns the entries for a snapshot; empty if the group serves all keys and has no shards. */
@@ -80,7 +103,15 @@ public final class Territory {
     if (lastId > 0) {
       entries.add(new ShardEntry.LastId(lastId));
     }
-    entries.addAll(shards);
+    entries.addAll(entries(map));
+    entries.addAll(claims.entries());
+    return entries;
+  }
+
+  private static List<ShardEntry> entries(ShardMap map) {
+    List<ShardEntry> entries = new ArrayList<>(map.all());
+    entries.addAll(map.together());
+    entries.addAll(map.handovers());
     return entries;
   }
 
@@ -104,10 +135,25 @@ public final class Territory {
         lastId(id);
       }
       case Shard shard -> {
-        check(shard.id() <= lastId && (shards.isEmpty() || shards.getLast().id() < shard.id()));
-        replace(null, shard);
+        check(shard.id() <= lastId && (shards().isEmpty() || shards().getLast().id() < shard.id()));
+        map = new ShardMap(plus(map.all(), shard), map.together(), map.handovers());
+      }
+      case ShardEntry.Together keys ->
+          map = new ShardMap(map.all(), plus(map.together(), keys), map.handovers());
+      case ShardEntry.Handover move ->
+          map = new ShardMap(map.all(), map.together(), plus(map.handovers(), move));
+      case ShardEntry.ClaimGate gate -> claims.replace(gate);
+      case Claim claim -> {
+        check(claims.find(claim.id()) == null);
+        claims.add(claim);
       }
     }
+  }
+
+  /** Adds the entry to the hash, and returns the list with it. */
+  private <T extends ShardEntry> List<T> plus(List<T> before, T entry) {
+    hash.add(ShardDigest.of(entry));
+    return Stream.concat(before.stream(), Stream.of(entry)).toList();
   }
 
   private static void check(boolean fits) {
@@ -147,40 +193,26 @@ public final class Territory {
     return from == attempt;
   }
 
-  /** Adds a shard, and returns its id. */
-  long add(ShardStep.Add add, long nowMillis) {
+  /** Returns the id for a new shard. */
+  long nextId() {
     lastId(lastId + 1);
-    replace(
-        null, new Shard(lastId, add.range(), Shard.Stage.FILLING, 0, nowMillis, add.replicas()));
     return lastId;
   }
 
   /** Returns the number of another attempt, which no move has had. */
   long nextAttempt() {
-    return 1 + shards.stream().mapToLong(Shard::attempt).reduce(attempt, Math::max);
+    return 1 + shards().stream().mapToLong(Shard::attempt).reduce(attempt, Math::max);
   }
 
-  @Nullable Shard shard(long id) {
-    for (Shard shard : shards) {
-      if (shard.id() == id) {
-        return shard;
+  /** Replaces the table. */
+  void replace(ShardMap next) {
+    Set<ShardEntry> gone = new HashSet<>(entries(map));
+    for (ShardEntry entry : entries(next)) {
+      if (!gone.remove(entry)) {
+        hash.add(ShardDigest.of(entry));
       }
     }
-    return null;
-  }
-
-  /** Replaces a shard; null stands for none. */
-  void replace(@Nullable Shard before, @Nullable Shard after) {
-    List<Shard> next = new ArrayList<>(shards);
-    int at = before == null ? next.size() : next.indexOf(before);
-    if (before != null) {
-      next.remove(at);
-      hash.remove(ShardDigest.of(before));
-    }
-    if (after != null) {
-      next.add(at, after);
-      hash.add(ShardDigest.of(after));
-    }
-    shards = List.copyOf(next);
+    gone.forEach(entry -> hash.remove(ShardDigest.of(entry)));
+    map = next;
   }
 }

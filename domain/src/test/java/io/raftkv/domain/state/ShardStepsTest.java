@@ -225,11 +225,11 @@ final class ShardStepsTest {
     Outcome written = from.apply(once);
     from.apply(new ShardStep.Release(1, OUT, MOVED));
     assertEquals(written, from.apply(once));
-    assertEquals(written, from.machine.recall(once));
+    assertEquals(written, from.machine.recall("c", 1));
     Command.Once later = new Command.Once(new RequestId("c", 2), put("m", "2", 0));
     assertEquals(new Outcome.Elsewhere(), from.apply(later));
     assertEquals(new Outcome.Elsewhere(), from.apply(later), "it is not remembered");
-    assertNull(from.machine.recall(later));
+    assertNull(from.machine.recall("c", 2));
   }
 
   @Test

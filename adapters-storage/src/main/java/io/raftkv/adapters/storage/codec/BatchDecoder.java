@@ -114,6 +114,7 @@ public final class BatchDecoder {
       }
       case BatchEncoder.NAME_STORE -> checked(() -> new Command.NameStore(in.getLong()));
       case BatchEncoder.FOR_SHARDS -> checked(() -> new Command.ForShards(ShardCodec.step(in)));
+      case BatchEncoder.FOR_CLAIMS -> checked(() -> new Command.ForClaims(ClaimCodec.step(in)));
       case BatchEncoder.GRANT_LEASE ->
           checked(() -> new Command.GrantLease(in.getLong(), in.getLong()));
       case BatchEncoder.REVOKE_LEASE -> new Command.RevokeLease(in.getLong());
@@ -163,7 +164,8 @@ public final class BatchDecoder {
     return tag == BatchEncoder.EXPIRE
         || tag == BatchEncoder.NAME_STORE
         || tag == BatchEncoder.END_LEASES
-        || tag == BatchEncoder.FOR_SHARDS;
+        || tag == BatchEncoder.FOR_SHARDS
+        || tag == BatchEncoder.FOR_CLAIMS;
   }
 
   /** Returns what the supplier reads, and reports invalid values as malformed. */

@@ -32,6 +32,7 @@ public final class BatchEncoder {
   static final byte COMPACT = 22;
   static final byte LEAP_AHEAD = 23;
   static final byte FOR_SHARDS = 24;
+  static final byte FOR_CLAIMS = 25;
   static final byte NONE = 0;
   static final byte EXISTS = 1;
   static final byte ABSENT = 2;
@@ -78,6 +79,7 @@ public final class BatchEncoder {
           }
           case Command.NameStore _ -> 8;
           case Command.ForShards(var step) -> ShardCodec.size(step);
+          case Command.ForClaims(var step) -> ClaimCodec.size(step);
           case Command.GrantLease _ -> 16;
           case Command.RevokeLease _ -> 8;
           case Command.EndLeases end -> 12 + 16 * end.leases().size();
@@ -188,6 +190,7 @@ public final class BatchEncoder {
       }
       case Command.NameStore(long id) -> out.put(NAME_STORE).putLong(id);
       case Command.ForShards(var step) -> ShardCodec.encode(step, out.put(FOR_SHARDS));
+      case Command.ForClaims(var step) -> ClaimCodec.encode(step, out.put(FOR_CLAIMS));
       case Command.EndLeases(long term, List<Command.OverdueLease> leases) -> {
         out.put(END_LEASES).putLong(term).putInt(leases.size());
         leases.forEach(lease -> out.putLong(lease.id()).putLong(lease.grantIndex()));

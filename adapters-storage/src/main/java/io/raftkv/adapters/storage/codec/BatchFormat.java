@@ -26,7 +26,8 @@ final class BatchFormat {
   private BatchFormat() {}
 
   static byte of(CommandBatch batch) {
-    if (batch.commands().stream().anyMatch(Command.ForShards.class::isInstance)) {
+    if (batch.commands().stream()
+        .anyMatch(one -> one instanceof Command.ForShards || one instanceof Command.ForClaims)) {
       return FOURTH;
     }
     if (batch.commands().stream().anyMatch(BatchFormat::needsThird)) {
@@ -75,6 +76,7 @@ final class BatchFormat {
       case Command.ForLease _,
           Command.EndLeases _,
           Command.ForShards _,
+          Command.ForClaims _,
           Command.DeleteRange _,
           Command.OrderedTxn _,
           Command.Compact _,

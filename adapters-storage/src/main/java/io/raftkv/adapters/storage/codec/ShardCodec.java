@@ -3,29 +3,19 @@ package io.raftkv.adapters.storage.codec;
 import io.raftkv.domain.access.DirectoryEntry;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.Arrival;
 import io.raftkv.domain.shard.Move;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.ShardStep;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Function;
 
-/**
- * Encodes and decodes the entries about shards, and the steps that change them. The package
- * description specifies the format.
- */
-public final class ShardCodec {
-  private static final byte HOLDING = 1;
-  private static final byte LAST_ID = 2;
-  private static final byte SHARD = 3;
+/** Encodes and decodes the steps of shards. The package description specifies the format. */
+final class ShardCodec {
 
   private static final byte ADD = 1;
   private static final byte ADVANCE = 2;
@@ -38,78 +28,26 @@ public final class ShardCodec {
   private static final byte COPY_LEASE = 9;
   private static final byte END_COPIES = 10;
   private static final byte PLACE = 11;
+  private static final byte ADD_AUTOMATIC = 12;
+  private static final byte MERGE = 13;
+  private static final byte KEEP_TOGETHER = 14;
+  private static final byte LET_SPLIT = 15;
 
   private static final int CONTENT_BYTES = 4 + 5 * Long.BYTES;
 
   private ShardCodec() {}
 
-  /** Returns the number of bytes that {@link #encode(ShardEntry, ByteBuffer)} will write. */
-  public static int size(ShardEntry entry) {
-    return 1
-        + switch (entry) {
-          case ShardEntry.Holding(KeyRanges held, _) -> 8 + RangeCodec.size(held.parts());
-          case ShardEntry.LastId _ -> 8;
-          case Shard shard -> 25 + RangeCodec.size(shard.range()) + size(shard.replicas());
-        };
-  }
-
-  /** Writes the entry at the buffer's position. */
-  public static void encode(ShardEntry entry, ByteBuffer out) {
-    switch (entry) {
-      case ShardEntry.Holding(KeyRanges held, long attempt) ->
-          RangeCodec.encode(held.parts(), out.put(HOLDING).putLong(attempt));
-      case ShardEntry.LastId(long id) -> out.put(LAST_ID).putLong(id);
-      case Shard shard -> {
-        out.put(SHARD).putLong(shard.id()).putLong(shard.attempt()).putLong(shard.sinceMillis());
-        RangeCodec.encode(shard.range(), out.put((byte) shard.stage().code()));
-        encode(shard.replicas(), out);
-      }
-    }
-  }
-
-  /**
-   * Reads the entry at the buffer's position.
-   *
-   * @throws IllegalArgumentException if the bytes are not an entry
-   * @throws BufferUnderflowException if the buffer ends too early
-   */
-  public static ShardEntry entry(ByteBuffer in) {
-    byte tag = in.get();
-    return switch (tag) {
-      case HOLDING -> {
-        long attempt = in.getLong();
-        yield new ShardEntry.Holding(new KeyRanges(RangeCodec.decodeAll(in)), attempt);
-      }
-      case LAST_ID -> new ShardEntry.LastId(in.getLong());
-      case SHARD -> {
-        long id = in.getLong();
-        long attempt = in.getLong();
-        long since = in.getLong();
-        Shard.Stage stage = stage(in);
-        yield new Shard(id, RangeCodec.decode(in), stage, attempt, since, replicas(in));
-      }
-      default -> throw new IllegalArgumentException("unknown entry about shards " + tag);
-    };
-  }
-
-  private static Shard.Stage stage(ByteBuffer in) {
-    int code = in.get();
-    for (Shard.Stage stage : Shard.Stage.values()) {
-      if (stage.code() == code) {
-        return stage;
-      }
-    }
-    throw new IllegalArgumentException("unknown stage of a shard " + code);
-  }
-
   static int size(ShardStep step) {
     return 1
         + switch (step) {
-          case ShardStep.Add(KeyRange range, var replicas) ->
-              RangeCodec.size(range) + size(replicas);
+          case ShardStep.Add(KeyRange range, var replicas, _) ->
+              RangeCodec.size(range) + ShardEntryCodec.size(replicas);
           case ShardStep.Advance _ -> 10;
-          case ShardStep.Place(_, var replicas) -> 8 + size(replicas);
+          case ShardStep.Place(_, var replicas) -> 8 + ShardEntryCodec.size(replicas);
           case ShardStep.Remove _ -> 8;
+          case ShardStep.Merge _ -> 16;
+          case ShardStep.KeepTogether(var keys) -> 8 + RangeCodec.size(keys.range());
+          case ShardStep.LetSplit(KeyRange range) -> RangeCodec.size(range);
           case ShardStep.Release release -> 17 + RangeCodec.size(release.range());
           case ShardStep.Hold hold -> 25 + RangeCodec.size(hold.range());
           case ShardStep.Discard discard -> 12 + RangeCodec.size(discard.range());
@@ -132,32 +70,6 @@ public final class ShardCodec {
         };
   }
 
-  private static int size(Map<String, String> replicas) {
-    int size = 4;
-    for (Map.Entry<String, String> replica : replicas.entrySet()) {
-      size += DirectoryCodec.size(replica.getKey()) + DirectoryCodec.size(replica.getValue());
-    }
-    return size;
-  }
-
-  private static void encode(Map<String, String> replicas, ByteBuffer out) {
-    out.putInt(replicas.size());
-    new TreeMap<>(replicas)
-        .forEach(
-            (name, address) -> {
-              DirectoryCodec.put(name, out);
-              DirectoryCodec.put(address, out);
-            });
-  }
-
-  private static Map<String, String> replicas(ByteBuffer in) {
-    Map<String, String> replicas = new TreeMap<>();
-    for (int i = in.getInt(); i > 0; i--) {
-      replicas.put(DirectoryCodec.text(in), DirectoryCodec.text(in));
-    }
-    return replicas;
-  }
-
   private static int size(Arrival arrival) {
     Arrival.Content content = arrival.content();
     return KeyCodec.size(arrival.key())
@@ -167,13 +79,18 @@ public final class ShardCodec {
 
   static void encode(ShardStep step, ByteBuffer out) {
     switch (step) {
-      case ShardStep.Add(KeyRange range, var replicas) -> {
-        RangeCodec.encode(range, out.put(ADD));
-        encode(replicas, out);
+      case ShardStep.Add(KeyRange range, var replicas, boolean automatic) -> {
+        RangeCodec.encode(range, out.put(automatic ? ADD_AUTOMATIC : ADD));
+        ShardEntryCodec.encode(replicas, out);
       }
       case ShardStep.Advance(long id, Shard.Stage stage, boolean next) ->
           out.put(ADVANCE).putLong(id).put((byte) stage.code()).put((byte) (next ? 1 : 0));
-      case ShardStep.Place(long id, var replicas) -> encode(replicas, out.put(PLACE).putLong(id));
+      case ShardStep.Place(long id, var replicas) ->
+          ShardEntryCodec.encode(replicas, out.put(PLACE).putLong(id));
+      case ShardStep.Merge(long id, long into) -> out.put(MERGE).putLong(id).putLong(into);
+      case ShardStep.KeepTogether(var keys) ->
+          ShardEntryCodec.together(keys, out.put(KEEP_TOGETHER));
+      case ShardStep.LetSplit(KeyRange range) -> RangeCodec.encode(range, out.put(LET_SPLIT));
       case ShardStep.Remove(long id) -> out.put(REMOVE).putLong(id);
       case ShardStep.Release(long attempt, Move move, KeyRange range) -> {
         encode(move, out.put(RELEASE).putLong(attempt));
@@ -233,13 +150,18 @@ public final class ShardCodec {
     }
   }
 
-  /** Works as {@link #entry}, for a step. */
+  /** Works as {@link ShardEntryCodec#entry}, for a step. */
   static ShardStep step(ByteBuffer in) {
     byte tag = in.get();
     return switch (tag) {
-      case ADD -> new ShardStep.Add(RangeCodec.decode(in), replicas(in));
-      case ADVANCE -> new ShardStep.Advance(in.getLong(), stage(in), in.get() != 0);
-      case PLACE -> new ShardStep.Place(in.getLong(), replicas(in));
+      case ADD, ADD_AUTOMATIC ->
+          new ShardStep.Add(
+              RangeCodec.decode(in), ShardEntryCodec.replicas(in), tag == ADD_AUTOMATIC);
+      case MERGE -> new ShardStep.Merge(in.getLong(), in.getLong());
+      case KEEP_TOGETHER -> new ShardStep.KeepTogether(ShardEntryCodec.together(in));
+      case LET_SPLIT -> new ShardStep.LetSplit(RangeCodec.decode(in));
+      case ADVANCE -> new ShardStep.Advance(in.getLong(), ShardEntryCodec.stage(in), in.get() != 0);
+      case PLACE -> new ShardStep.Place(in.getLong(), ShardEntryCodec.replicas(in));
       case REMOVE -> new ShardStep.Remove(in.getLong());
       case RELEASE -> new ShardStep.Release(in.getLong(), move(in), RangeCodec.decode(in));
       case ADOPT -> {
@@ -266,7 +188,7 @@ public final class ShardCodec {
     };
   }
 
-  private static <T> List<T> list(ByteBuffer in, Function<ByteBuffer, T> element) {
+  static <T> List<T> list(ByteBuffer in, Function<ByteBuffer, T> element) {
     int count = in.getInt();
     if (count < 0 || count > in.remaining()) {
       throw new BufferUnderflowException();

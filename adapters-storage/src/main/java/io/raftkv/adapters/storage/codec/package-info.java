@@ -58,7 +58,15 @@
  *           | 8 count:u32 directoryEntry* (adopt the directory)
  *           | 9 leaseId:u64 timeToLiveMillis:u64 (copy a lease)
  *           | 10 count:u32 (leaseId:u64 timeToLiveMillis:u64)* (end copies)
- *           | 11 shardId:u64 replicas (place)
+ *           | 11 shardId:u64 replicas (place) | 12 range replicas (add automatically)
+ *           | 13 shardId:u64 into:u64 (merge) | 14 range quotaBytes:u64 (keep together)
+ *           | 15 range (let split)
+ * claimStep := 1 id home:u64 count:u32 range* (take)       the command's tag is 25
+ *           | 2 id edits shares (0 | 1 client:text sequence:u64 outcome) (commit)
+ *           | 3 id edits (settle) | 4 id (forget) | 5 millis:u64 (pause)
+ * shares   := count:u32 (shardId:u64 edits)*
+ * edits    := count:u32 (1 key value deadlineMillis:i64 leaseId:u64
+ *           | 2 key deadlineMillis:i64 leaseId:u64 (the value stays) | 3 range (delete))*
  * arrival  := key (0 | 1 value version:u64 createRevision:u64 modRevision:u64 deadlineMillis:i64
  *             leaseId:u64)
  * replicas := count:u32 (node:text address:text)*
@@ -98,7 +106,11 @@
  *           | 5 namedRole | 6 user count:u8 role:text* | 7 tokenSecret:text (credentials are demanded)
  * shardEntry := 1 attempt:u64 count:u32 range* (the keys that the group serves)
  *           | 2 shardId:u64 (the last one) | 3 shardId:u64 attempt:u64 sinceMillis:i64 stage:u8 range
- *             replicas
+ *             replicas | 4 as 3, and partner:u64 automatic:u8
+ *           | 5 range quotaBytes:u64 (kept together)
+ *           | 6 range source:u64 attempt:u64 atMillis:i64 (a recent move)
+ *           | 7 granted:u64 pausedUntilMillis:i64 (the gate of claims)
+ *           | 8 id home:u64 count:u32 range* shares (a claim)
  * namedRole := name:text count:u16 permission*
  * permission := 1 read range | 2 write range | 3 both range
  * user     := id name:text passwordHash:text role scope flags:u8 (1 disabled, 2 loopback only)
@@ -113,7 +125,8 @@
  *
  * <p>A batch has format 2 only if it uses what version 1.0.0 does not know: a command with a tag
  * above 10, or a comparison of a lease. It has format 3 only if it changes named roles or the
- * demand for credentials, or gives a user a root. It has format 4 only if it has a step of a shard.
+ * demand for credentials, or gives a user a root. It has format 4 only if it has a step of a shard
+ * or of a claim.
  *
  * <p>All numbers are big-endian. A reader trusts no length: it never allocates more than the bytes
  * that are left to read.

@@ -3,7 +3,7 @@ package io.raftkv.adapters.storage.snapshot;
 import io.raftkv.adapters.storage.codec.DirectoryCodec;
 import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
-import io.raftkv.adapters.storage.codec.ShardCodec;
+import io.raftkv.adapters.storage.codec.ShardEntryCodec;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
@@ -222,7 +222,7 @@ public final class SnapshotReader {
         parse(payload, start, () -> into.add(client(payload)));
       }
       case SnapshotFormat.SHARDS ->
-          parse(payload, start, () -> into.add(ShardCodec.entry(payload)));
+          parse(payload, start, () -> into.add(ShardEntryCodec.entry(payload)));
       case SnapshotFormat.FLOOR -> parse(payload, start, () -> into.compactedTo(payload.getLong()));
       case SnapshotFormat.END -> {
         checkEnd(payload, before, start);

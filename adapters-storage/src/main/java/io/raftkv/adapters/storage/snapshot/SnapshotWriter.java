@@ -3,7 +3,7 @@ package io.raftkv.adapters.storage.snapshot;
 import io.raftkv.adapters.storage.codec.DirectoryCodec;
 import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
-import io.raftkv.adapters.storage.codec.ShardCodec;
+import io.raftkv.adapters.storage.codec.ShardEntryCodec;
 import io.raftkv.domain.access.DirectoryEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.shard.ShardEntry;
@@ -138,8 +138,8 @@ public final class SnapshotWriter {
   }
 
   private void add(ShardEntry entry) {
-    makeRoom(SnapshotFormat.SHARDS, ShardCodec.size(entry));
-    ShardCodec.encode(entry, block);
+    makeRoom(SnapshotFormat.SHARDS, ShardEntryCodec.size(entry));
+    ShardEntryCodec.encode(entry, block);
     endFullBlock(SnapshotFormat.SHARDS);
   }
 

@@ -40,6 +40,7 @@ final class KnownToFormatOneTest {
           "EndDemand",
           "Elsewhere",
           "EndLeases",
+          "ForClaims",
           "ForShards",
           "GrantLease",
           "GrantPermission",

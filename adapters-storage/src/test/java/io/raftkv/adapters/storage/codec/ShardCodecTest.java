@@ -81,9 +81,9 @@ final class ShardCodecTest {
   @ParameterizedTest
   @MethodSource("entries")
   void anEntrySurvivesItsEncoding(ShardEntry entry) {
-    ByteBuffer bytes = ByteBuffer.allocate(ShardCodec.size(entry));
-    ShardCodec.encode(entry, bytes);
+    ByteBuffer bytes = ByteBuffer.allocate(ShardEntryCodec.size(entry));
+    ShardEntryCodec.encode(entry, bytes);
     assertEquals(0, bytes.remaining());
-    assertEquals(entry, ShardCodec.entry(bytes.flip()));
+    assertEquals(entry, ShardEntryCodec.entry(bytes.flip()));
   }
 }

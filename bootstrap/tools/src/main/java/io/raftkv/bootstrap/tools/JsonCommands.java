@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Authority;
 import io.raftkv.domain.command.Branches;
+import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Comparison.Operand;
@@ -146,6 +147,11 @@ final class JsonCommands {
       case Command.NameStore(long id) -> {
         json.writeStringField("type", "name_store");
         json.writeStringField("id", HexFormat.of().toHexDigits(id));
+      }
+      case Command.ForClaims(ClaimStep step) -> {
+        json.writeStringField("type", "claim_step");
+        json.writeStringField("step", ShardText.kind(step));
+        json.writeStringField("object", ShardText.object(step));
       }
       case Command.ForShards(ShardStep step) -> {
         json.writeStringField("type", "shard_step");

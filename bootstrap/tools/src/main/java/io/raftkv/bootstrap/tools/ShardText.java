@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tools;
 
+import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.shard.Arrival;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.HexFormat;
@@ -16,6 +17,9 @@ final class ShardText {
       case ShardStep.Add _ -> "add";
       case ShardStep.Advance _ -> "advance";
       case ShardStep.Place _ -> "place";
+      case ShardStep.Merge _ -> "merge";
+      case ShardStep.KeepTogether _ -> "keep_together";
+      case ShardStep.LetSplit _ -> "let_split";
       case ShardStep.Remove _ -> "remove";
       case ShardStep.Release _ -> "release";
       case ShardStep.Adopt _ -> "adopt";
@@ -27,14 +31,29 @@ final class ShardText {
     };
   }
 
+  /** Returns the name of the kind of step. */
+  static String kind(ClaimStep step) {
+    return switch (step) {
+      case ClaimStep.Take _ -> "take";
+      case ClaimStep.Commit _ -> "commit";
+      case ClaimStep.Settle _ -> "settle";
+      case ClaimStep.Forget _ -> "forget";
+      case ClaimStep.Pause _ -> "pause";
+    };
+  }
+
   /** Returns what the step concerns, as names and values. */
   static String object(ShardStep step) {
     return switch (step) {
-      case ShardStep.Add(var range, _) -> TextRecords.range(range);
+      case ShardStep.Add(var range, _, _) -> TextRecords.range(range);
       case ShardStep.Advance(long id, var stage, _) ->
           "shard=" + id + " stage=" + stage.name().toLowerCase(Locale.ROOT);
       case ShardStep.Place(long id, var replicas) ->
           "shard=" + id + " nodes=" + String.join(",", new TreeSet<>(replicas.keySet()));
+      case ShardStep.Merge(long id, long into) -> "shard=" + id + " into=" + into;
+      case ShardStep.KeepTogether(var keys) ->
+          TextRecords.range(keys.range()) + " quota=" + keys.quotaBytes();
+      case ShardStep.LetSplit(var range) -> TextRecords.range(range);
       case ShardStep.Remove(long id) -> "shard=" + id;
       case ShardStep.Release release -> TextRecords.range(release.range());
       case ShardStep.Adopt adopt ->
@@ -49,6 +68,19 @@ final class ShardText {
       case ShardStep.AdoptDirectory(var entries) -> "entries=" + entries.size();
       case ShardStep.CopyLease(var lease) -> "lease=" + HexFormat.of().toHexDigits(lease.id());
       case ShardStep.EndCopies(var leases) -> "leases=" + leases.size();
+    };
+  }
+
+  /** Returns what the step concerns, as names and values. */
+  static String object(ClaimStep step) {
+    return switch (step) {
+      case ClaimStep.Take(var id, long home, var keys) ->
+          "txn=" + id + " home=" + home + " ranges=" + keys.parts().size();
+      case ClaimStep.Commit(var id, var own, var owed, _) ->
+          "txn=" + id + " edits=" + own.size() + " other_shards=" + owed.size();
+      case ClaimStep.Settle(var id, var edits) -> "txn=" + id + " edits=" + edits.size();
+      case ClaimStep.Forget(var id) -> "txn=" + id;
+      case ClaimStep.Pause(long millis) -> "ms=" + millis;
     };
   }
 }

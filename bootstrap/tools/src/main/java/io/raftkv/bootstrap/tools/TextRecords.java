@@ -6,6 +6,7 @@ import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Authority;
 import io.raftkv.domain.command.Branches;
+import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Comparison.Operand;
@@ -118,6 +119,8 @@ final class TextRecords implements DumpSink {
                   .map(one -> " [" + key(one.key()) + " revision=" + one.revision() + "]")
                   .collect(Collectors.joining());
       case Command.NameStore(long id) -> "name_store id=" + HexFormat.of().toHexDigits(id);
+      case Command.ForClaims(ClaimStep step) ->
+          "claim_step step=" + ShardText.kind(step) + " " + ShardText.object(step);
       case Command.ForShards(ShardStep step) ->
           "shard_step step=" + ShardText.kind(step) + " " + ShardText.object(step);
       case Command.GrantLease(long id, long timeToLive) ->

@@ -82,15 +82,7 @@ final class Faults {
       case TIMED_OUT -> TIMED_OUT;
       case TOO_LARGE -> TOO_LARGE;
       case SHUTTING_DOWN -> STOPPED;
-      case LOG_STALLED,
-          LOG_FAILED,
-          RECOVERING,
-          REMOVED,
-          DIVERGED,
-          OUTDATED,
-          UPGRADING,
-          MOVED,
-          SEVERAL_SHARDS ->
+      case LOG_STALLED, LOG_FAILED, RECOVERING, REMOVED, DIVERGED, OUTDATED, UPGRADING, MOVED ->
           of(Problems.of(why));
     };
   }

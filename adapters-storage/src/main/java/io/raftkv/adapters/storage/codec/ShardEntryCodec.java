@@ -1,0 +1,147 @@
+package io.raftkv.adapters.storage.codec;
+
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Claim;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Encodes and decodes the entries about shards. The package description specifies the format. */
+public final class ShardEntryCodec {
+  private static final byte HOLDING = 1;
+  private static final byte LAST_ID = 2;
+  private static final byte SHARD = 3;
+  private static final byte SHARD_WITH_PARTNER = 4;
+  private static final byte TOGETHER = 5;
+  private static final byte HANDOVER = 6;
+  private static final byte CLAIM_GATE = 7;
+  private static final byte CLAIM = 8;
+
+  private ShardEntryCodec() {}
+
+  /** Returns the number of bytes that {@link #encode(ShardEntry, ByteBuffer)} will write. */
+  public static int size(ShardEntry entry) {
+    return 1
+        + switch (entry) {
+          case ShardEntry.Holding(KeyRanges held, _) -> 8 + RangeCodec.size(held.parts());
+          case ShardEntry.LastId _ -> 8;
+          case ShardEntry.Together keys -> 8 + RangeCodec.size(keys.range());
+          case ShardEntry.Handover move -> 24 + RangeCodec.size(move.range());
+          case ShardEntry.ClaimGate _ -> 16;
+          case Claim claim -> ClaimCodec.size(claim);
+          case Shard shard -> 34 + RangeCodec.size(shard.range()) + size(shard.replicas());
+        };
+  }
+
+  /** Writes the entry at the buffer's position. */
+  public static void encode(ShardEntry entry, ByteBuffer out) {
+    switch (entry) {
+      case ShardEntry.Holding(KeyRanges held, long attempt) ->
+          RangeCodec.encode(held.parts(), out.put(HOLDING).putLong(attempt));
+      case ShardEntry.LastId(long id) -> out.put(LAST_ID).putLong(id);
+      case Shard shard -> {
+        out.put(SHARD_WITH_PARTNER)
+            .putLong(shard.id())
+            .putLong(shard.attempt())
+            .putLong(shard.sinceMillis());
+        RangeCodec.encode(shard.range(), out.put((byte) shard.stage().code()));
+        encode(shard.replicas(), out);
+        out.putLong(shard.partner()).put((byte) (shard.automatic() ? 1 : 0));
+      }
+      case ShardEntry.Together keys -> together(keys, out.put(TOGETHER));
+      case ShardEntry.Handover(KeyRange range, long source, long attempt, long at) -> {
+        RangeCodec.encode(range, out.put(HANDOVER));
+        out.putLong(source).putLong(attempt).putLong(at);
+      }
+      case ShardEntry.ClaimGate(long granted, long until) ->
+          out.put(CLAIM_GATE).putLong(granted).putLong(until);
+      case Claim claim -> ClaimCodec.encode(claim, out.put(CLAIM));
+    }
+  }
+
+  /**
+   * Reads the entry at the buffer's position.
+   *
+   * @throws IllegalArgumentException if the bytes are not an entry
+   * @throws BufferUnderflowException if the buffer ends too early
+   */
+  public static ShardEntry entry(ByteBuffer in) {
+    byte tag = in.get();
+    return switch (tag) {
+      case HOLDING -> {
+        long attempt = in.getLong();
+        yield new ShardEntry.Holding(new KeyRanges(RangeCodec.decodeAll(in)), attempt);
+      }
+      case LAST_ID -> new ShardEntry.LastId(in.getLong());
+      case SHARD, SHARD_WITH_PARTNER -> {
+        long id = in.getLong();
+        long attempt = in.getLong();
+        long since = in.getLong();
+        Shard.Stage stage = stage(in);
+        yield new Shard(
+            id,
+            RangeCodec.decode(in),
+            stage,
+            attempt,
+            since,
+            replicas(in),
+            tag == SHARD ? 0 : in.getLong(),
+            tag != SHARD && in.get() != 0);
+      }
+      case TOGETHER -> together(in);
+      case HANDOVER ->
+          new ShardEntry.Handover(RangeCodec.decode(in), in.getLong(), in.getLong(), in.getLong());
+      case CLAIM_GATE -> new ShardEntry.ClaimGate(in.getLong(), in.getLong());
+      case CLAIM -> ClaimCodec.claim(in);
+      default -> throw new IllegalArgumentException("unknown entry about shards " + tag);
+    };
+  }
+
+  static Shard.Stage stage(ByteBuffer in) {
+    int code = in.get();
+    for (Shard.Stage stage : Shard.Stage.values()) {
+      if (stage.code() == code) {
+        return stage;
+      }
+    }
+    throw new IllegalArgumentException("unknown stage of a shard " + code);
+  }
+
+  static int size(Map<String, String> replicas) {
+    int size = 4;
+    for (Map.Entry<String, String> replica : replicas.entrySet()) {
+      size += DirectoryCodec.size(replica.getKey()) + DirectoryCodec.size(replica.getValue());
+    }
+    return size;
+  }
+
+  static void encode(Map<String, String> replicas, ByteBuffer out) {
+    out.putInt(replicas.size());
+    new TreeMap<>(replicas)
+        .forEach(
+            (name, address) -> {
+              DirectoryCodec.put(name, out);
+              DirectoryCodec.put(address, out);
+            });
+  }
+
+  static Map<String, String> replicas(ByteBuffer in) {
+    Map<String, String> replicas = new TreeMap<>();
+    for (int i = in.getInt(); i > 0; i--) {
+      replicas.put(DirectoryCodec.text(in), DirectoryCodec.text(in));
+    }
+    return replicas;
+  }
+
+  static void together(ShardEntry.Together keys, ByteBuffer out) {
+    RangeCodec.encode(keys.range(), out);
+    out.putLong(keys.quotaBytes());
+  }
+
+  static ShardEntry.Together together(ByteBuffer in) {
+    return new ShardEntry.Together(RangeCodec.decode(in), in.getLong());
+  }
+}

@@ -1,0 +1,66 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.port.ReadBarrier;
+import io.raftkv.application.visit.Sender;
+import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.VisitReply;
+import io.raftkv.domain.shard.Shard;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The reads of one sender, on their way to the group that serves their keys. */
+record Lookup(ShardGroups groups, Sender sender) {
+  /**
+   * Reads keys of one shard. The reply comes once this node knows every change of the users and
+   * their rights that the group knew when it read. The caller is judged by that directory
+   * afterwards, so a linearizable read obeys each revocation that was acknowledged before it.
+   *
+   * @param shard null for the first group
+   */
+  CompletableFuture<VisitReply> read(@Nullable Shard shard, StoreCall.Read call) {
+    if (shard == null) {
+      return LocalPlace.first(groups).read(sender, call);
+    }
+    CompletableFuture<VisitReply> reply = read(Part.places(shard, groups), call);
+    return call.consistency() == ReadConsistency.STALE
+        ? reply
+        : reply.thenCompose(
+            now ->
+                knowing(groups, directoryOf(now))
+                    .thenApply(
+                        reached ->
+                            reached.refusal() == null ? now : call.refused(reached.refusal())));
+  }
+
+  private CompletableFuture<VisitReply> read(List<Place> places, StoreCall.Read call) {
+    CompletableFuture<VisitReply> reply = places.getFirst().read(sender, call);
+    return places.size() == 1
+        ? reply
+        : reply.thenCompose(
+            now ->
+                now.refusal() == Refusal.MOVED
+                    ? read(places.subList(1, places.size()), call)
+                    : reply);
+  }
+
+  private static long directoryOf(VisitReply reply) {
+    return switch (reply) {
+      case VisitReply.Found(var _, long directory) -> directory;
+      case VisitReply.Listed(var _, long directory) -> directory;
+      default -> 0;
+    };
+  }
+
+  /** Waits until this node knows the directory of that revision. */
+  static CompletableFuture<ReadBarrier.Reached> knowing(
+      ShardGroups groups, long directoryRevision) {
+    Group first = groups.first();
+    return directoryRevision <= first.stateMachine().directory().revision()
+        ? CompletableFuture.completedFuture(new ReadBarrier.Reached(null))
+        : first.readGate().whenReadable(ReadConsistency.LINEARIZABLE);
+  }
+}

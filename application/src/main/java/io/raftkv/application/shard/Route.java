@@ -1,0 +1,119 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.visit.Sender;
+import io.raftkv.application.visit.Visit;
+import io.raftkv.application.visit.VisitReply;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.ShardMap;
+import io.raftkv.domain.state.RequestLimits;
+import io.raftkv.domain.state.Retries;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups that a write concerns.
+ *
+ * @param holders the groups that serve its keys, with their part of them, in the order of the keys
+ * @param former the groups that had some of the keys lately, with the attempt in which they gave
+ *     them away
+ * @param refusal the reason why the groups are unknown; null if they are known
+ */
+record Route(Map<Long, List<KeyRange>> holders, Map<Long, Long> former, @Nullable Refusal refusal) {
+  /** An attempt that no replica has come to, so that it has to catch up before it answers. */
+  private static final long LATEST = Long.MAX_VALUE;
+
+  /** Finds the groups. While keys move, only their source knows whether it still serves them. */
+  static CompletableFuture<Route> of(List<KeyRange> ranges, ShardGroups groups) {
+    ShardMap map = groups.map();
+    Map<Long, Long> former = new HashMap<>();
+    for (ShardEntry.Handover move : recent(map, groups)) {
+      if (ranges.stream().anyMatch(range -> !range.and(move.range()).isEmpty())) {
+        former.merge(move.source(), move.attempt(), Math::max);
+      }
+    }
+    CompletableFuture<Route> route =
+        CompletableFuture.completedFuture(new Route(new LinkedHashMap<>(), former, null));
+    for (Part part : Part.byShard(ranges, map)) {
+      Shard shard = part.shard();
+      route =
+          shard != null && shard.isMoving()
+              ? route.thenCombine(
+                  Part.place(shard.source(), groups).holds(shard.range()),
+                  (known, holds) -> known.withMoving(shard, part, holds))
+              : route.thenApply(known -> known.with(shard == null ? 0 : shard.id(), part));
+    }
+    return route;
+  }
+
+  /** Returns the moves since which clients may still repeat their writes. */
+  static List<ShardEntry.Handover> recent(ShardMap map, ShardGroups groups) {
+    long since =
+        groups.first().replication().clock().millis() - RequestLimits.STANDARD.idleMillis();
+    return map.handovers().stream()
+        .filter(
+            move ->
+                move.atMillis() > since && (move.source() == 0 || map.find(move.source()) != null))
+        .toList();
+  }
+
+  private Route with(long group, Part part) {
+    holders.computeIfAbsent(group, _ -> new ArrayList<>()).addAll(part.ranges());
+    return this;
+  }
+
+  private Route withMoving(Shard shard, Part part, VisitReply.Holds source) {
+    if (source.refusal() != null) {
+      return new Route(holders, former, source.refusal());
+    }
+    if (!source.all()) {
+      former.put(shard.source(), LATEST);
+    }
+    return with(source.all() ? shard.source() : shard.target(), part);
+  }
+
+  /**
+   * Asks whether a group has applied the request before. A sole holder is not asked, because it
+   * looks for itself when it gets the request.
+   */
+  CompletableFuture<VisitReply.Recalled> recall(
+      ShardGroups groups, Sender sender, @Nullable RequestId id) {
+    CompletableFuture<VisitReply.Recalled> known =
+        CompletableFuture.completedFuture(new VisitReply.Recalled(null, null));
+    if (id == null) {
+      return known;
+    }
+    Map<Long, Long> asked = new HashMap<>(former);
+    if (holders.size() == 1) {
+      asked.keySet().removeAll(holders.keySet());
+    } else {
+      holders.keySet().forEach(group -> asked.put(group, LATEST));
+    }
+    String client = Retries.clientOf(sender.authority(), id);
+    for (Map.Entry<Long, Long> group : asked.entrySet()) {
+      known =
+          known.thenCombine(
+              Part.place(group.getKey(), groups)
+                  .recall(new Visit.Recall(client, id.sequence(), group.getValue())),
+              (one, other) -> worth(one) >= worth(other) ? one : other);
+    }
+    return known;
+  }
+
+  /** Ranks answers: one group that knows the outcome settles the question. */
+  private static int worth(VisitReply.Recalled answer) {
+    if (answer.outcome() != null) {
+      return answer.outcome() instanceof Outcome.RequestForgotten ? 1 : 3;
+    }
+    return answer.refusal() == null ? 0 : 2;
+  }
+}

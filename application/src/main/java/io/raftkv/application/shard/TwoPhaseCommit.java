@@ -1,0 +1,250 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.visit.Sender;
+import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.Visit;
+import io.raftkv.application.visit.VisitReply;
+import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Claim;
+import io.raftkv.domain.state.KeyEntry;
+import io.raftkv.domain.state.LeaseTable;
+import io.raftkv.domain.state.Rehearsal;
+import io.raftkv.domain.state.Retries;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of a write whose keys are in several groups.
+ *
+ * <ol>
+ *   <li>Each group grants a claim on its keys, and sends them. The group of the lowest key is the
+ *       home, and comes first.
+ *   <li>This node applies the command to a copy of the keys, and so learns the edits of each group.
+ *   <li>The home logs the decision with all edits, and makes its own.
+ *   <li>The other groups make theirs.
+ * </ol>
+ *
+ * <p>An attempt never waits for claimed keys. It gives up its own claims, so there is no deadlock.
+ * If this node fails, {@link ClaimRecovery} ends the attempt.
+ */
+final class TwoPhaseCommit {
+  private final UUID id = UUID.randomUUID();
+  private final ShardGroups groups;
+  private final Sender sender;
+  private final TransactionCounts counts;
+  private final Route route;
+  private final StoreCall.Write call;
+  private final long home;
+  private final Map<Long, KeyRanges> keys = new LinkedHashMap<>();
+  private final Map<Long, VisitReply> claims = new ConcurrentHashMap<>();
+  private List<Long> leases;
+
+  TwoPhaseCommit(Delivery delivery, Route route, StoreCall.Write call) {
+    this.groups = delivery.groups();
+    this.sender = delivery.sender();
+    this.counts = delivery.counts();
+    this.route = route;
+    this.call = call;
+    route.holders().forEach((group, ranges) -> keys.put(group, KeyRanges.of(ranges)));
+    this.home = keys.keySet().iterator().next();
+    this.leases = call.leases().filter(lease -> lease != Command.NO_LEASE).distinct().toList();
+  }
+
+  /** Makes the attempt. The reply says {@link Refusal#MOVED} if another one may succeed. */
+  CompletableFuture<VisitReply> run() {
+    if (leases.isEmpty()) {
+      return claimAll();
+    }
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached -> {
+              LeaseTable existing = groups.first().stateMachine().leases();
+              leases = leases.stream().filter(lease -> existing.get(lease) != null).toList();
+              return reached.refusal() == null
+                  ? claimAll()
+                  : abort(call.refused(reached.refusal()));
+            });
+  }
+
+  private Stream<Long> others() {
+    return keys.keySet().stream().skip(1);
+  }
+
+  private KeyRanges keysOf(long group) {
+    return Objects.requireNonNull(keys.get(group));
+  }
+
+  private CompletableFuture<VisitReply> claimAll() {
+    return claim(Stream.of(home))
+        .thenCompose(_ -> claim(obstacle() == null ? others() : Stream.of()))
+        .thenCompose(_ -> obstacle() instanceof WriteReply why ? abort(call.failed(why)) : judge());
+  }
+
+  private CompletableFuture<?> claim(Stream<Long> from) {
+    return CompletableFuture.allOf(
+        from.map(
+                group ->
+                    Part.place(group, groups)
+                        .claim(
+                            new Visit.TakeClaim(
+                                new ClaimStep.Take(id, home, keysOf(group)), leases))
+                        .thenAccept(reply -> claims.put(group, reply)))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** Returns why a group has not granted its claim; null if all have that were asked. */
+  private @Nullable WriteReply obstacle() {
+    for (VisitReply reply : claims.values()) {
+      WriteReply why = reply.failure();
+      if (why != null) {
+        return isPassing(why) ? new WriteReply.Refused(Refusal.MOVED) : why;
+      }
+    }
+    return null;
+  }
+
+  /** Returns whether the next attempt may get further than one that has failed like this. */
+  private static boolean isPassing(WriteReply why) {
+    return switch (why) {
+      case WriteReply.Unknown _,
+          WriteReply.Applied(Outcome.LeaseNotFound _),
+          WriteReply.Applied(Outcome.ShardStepRefused _) ->
+          true;
+      case WriteReply.Refused(Refusal refusal) ->
+          refusal == Refusal.REMOVED || refusal == Refusal.SHUTTING_DOWN;
+      default -> false;
+    };
+  }
+
+  private VisitReply.Claimed claimed(long group) {
+    return (VisitReply.Claimed) Objects.requireNonNull(claims.get(group));
+  }
+
+  /**
+   * Judges the sender again, by a directory that is as new as that of any group, and looks for an
+   * earlier outcome. No other attempt of the same request can run while this one has the keys.
+   */
+  private CompletableFuture<VisitReply> judge() {
+    long directory =
+        keys.keySet().stream()
+            .mapToLong(group -> claimed(group).directoryRevision())
+            .max()
+            .orElse(0);
+    CompletableFuture<VisitReply.Recalled> earlier = route.recall(groups, sender, call.id());
+    // The rehearsal must not hold up a thread that applies commands.
+    return Lookup.knowing(groups, directory)
+        .thenCompose(
+            reached ->
+                reached.refusal() == null
+                    ? earlier.thenComposeAsync(this::decide, groups.waiting())
+                    : abort(call.refused(reached.refusal())));
+  }
+
+  private CompletableFuture<VisitReply> decide(VisitReply.Recalled earlier) {
+    Command command = Calls.command(call);
+    Authority authority = sender.authority();
+    boolean onlyReads = call instanceof StoreCall.RunOrdered(var txn, _) && txn.onlyReads();
+    Denial denial =
+        onlyReads
+            ? null // reads are judged when they return
+            : groups
+                .first()
+                .stateMachine()
+                .judge(authority == null ? command : new Command.SentBy(authority, command));
+    if (denial != null) {
+      return abort(call.failed(new WriteReply.Denied(denial)));
+    }
+    VisitReply known = Calls.recalled(call, earlier);
+    if (known != null) {
+      return abort(known);
+    }
+    List<KeyEntry> entries =
+        keys.keySet().stream().flatMap(group -> claimed(group).entries().stream()).toList();
+    Rehearsal rehearsal = new Rehearsal(command, entries, leases);
+    if (keys.keySet().stream()
+        .anyMatch(group -> rehearsal.addedBytes(keysOf(group)) > claimed(group).roomBytes())) {
+      return abort(call.refused(Refusal.STORE_FULL));
+    }
+    RequestId request = call.id();
+    return commit(
+        rehearsal,
+        request == null || onlyReads || !Retries.isFinal(rehearsal.outcome())
+            ? null
+            : new ClaimStep.Answer(
+                Retries.clientOf(authority, request), request.sequence(), rehearsal.outcome()));
+  }
+
+  /** Commits even if there are no edits: that proves that all claims have held at one time. */
+  private CompletableFuture<VisitReply> commit(
+      Rehearsal rehearsal, ClaimStep.@Nullable Answer answer) {
+    List<Claim.Share> owed =
+        others().map(group -> new Claim.Share(group, rehearsal.edits(keysOf(group)))).toList();
+    return Part.place(home, groups)
+        .submit(new ClaimStep.Commit(id, rehearsal.edits(keysOf(home)), owed, answer))
+        .thenCompose(
+            reply ->
+                switch (reply) {
+                  case WriteReply.Applied(Outcome.ShardStepDone(long revision, _)) -> {
+                    counts.committed.increment();
+                    yield ClaimRecovery.complete(groups, new Claim(id, home, keysOf(home), owed))
+                        .thenApply(settled -> reply(rehearsal, revision, settled));
+                  }
+                  case WriteReply.Unknown _ ->
+                      CompletableFuture.completedFuture(call.failed(reply));
+                  default ->
+                      abort(isPassing(reply) ? call.refused(Refusal.MOVED) : call.failed(reply));
+                });
+  }
+
+  /**
+   * Returns the reply to a committed transaction. A group that has not settled it yet lets nobody
+   * read its keys until it has.
+   *
+   * @param settled the revisions of the other groups, as far as they are known
+   */
+  private VisitReply reply(Rehearsal rehearsal, long revision, Map<Long, Long> settled) {
+    ToLongFunction<Key> ofKey =
+        key ->
+            others()
+                .filter(group -> keysOf(group).contains(key))
+                .mapToLong(group -> settled.getOrDefault(group, 0L))
+                .findFirst()
+                .orElse(revision);
+    return rehearsal.changes().stream().allMatch(change -> ofKey.applyAsLong(change.key()) > 0)
+        ? new TrueRevisions(rehearsal, revision, ofKey).reply(call)
+        : Calls.reply(call, rehearsal.outcome().at(revision), null);
+  }
+
+  /** Frees the keys of an attempt that will never be committed. */
+  private CompletableFuture<VisitReply> abort(VisitReply reply) {
+    counts.aborted.increment();
+    claims.forEach(
+        (group, claim) -> {
+          if (claim.refusal() == null) {
+            var _ = Part.place(group, groups).submit(new ClaimStep.Settle(id, List.of()));
+          }
+        });
+    return CompletableFuture.completedFuture(reply);
+  }
+}

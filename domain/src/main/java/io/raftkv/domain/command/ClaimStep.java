@@ -1,0 +1,84 @@
+package io.raftkv.domain.command;
+
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Claim;
+import io.raftkv.domain.shard.Edit;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A step of a transaction over several shards, which is committed in two phases.
+ *
+ * <p>The transaction takes a {@link Claim} in each group, in its home first. A {@link Commit} in
+ * the home's log is the decision. It succeeds only while the home has the claim, so anybody can
+ * abort the transaction by settling that claim without edits.
+ */
+public sealed interface ClaimStep {
+  /**
+   * Claims keys. The outcome is {@code Elsewhere} if some are not here, or not free. This step must
+   * never be sent twice: it would revive a transaction that was aborted.
+   */
+  record Take(UUID id, long home, KeyRanges keys) implements ClaimStep {}
+
+  /**
+   * Commits the transaction at its home. It is refused if the transaction was aborted.
+   *
+   * @param own the edits of the home, which are made now
+   * @param owed the edits of all other groups that have a claim
+   * @param answer what to remember for retries; null if the request has no id
+   */
+  record Commit(UUID id, List<Edit> own, List<Claim.Share> owed, @Nullable Answer answer)
+      implements ClaimStep {
+    /** Copies the lists. */
+    public Commit {
+      own = List.copyOf(own);
+      owed = List.copyOf(owed);
+    }
+  }
+
+  /**
+   * The outcome of a client's request.
+   *
+   * @param client the name under which the client's requests are remembered
+   */
+  record Answer(String client, long sequence, Outcome outcome) {}
+
+  /**
+   * Makes the edits and frees the keys. If the claim is gone, nothing happens, and the outcome has
+   * the number 0 in place of a revision. The step is refused at the home of a committed
+   * transaction.
+   */
+  record Settle(UUID id, List<Edit> edits) implements ClaimStep {
+    /** Copies the list. */
+    public Settle {
+      edits = List.copyOf(edits);
+    }
+  }
+
+  /** Drops the record of a committed transaction, once all other groups have settled it. */
+  record Forget(UUID id) implements ClaimStep {}
+
+  /**
+   * Grants no claims for this time; 0 ends a pause. The outcome has the number of all claims so
+   * far, and tells whether some are still open.
+   */
+  record Pause(long millis) implements ClaimStep {}
+
+  /** Returns the approximate size in memory and in the log, in bytes. */
+  default int approximateBytes() {
+    return 64
+        + switch (this) {
+          case Take take ->
+              take.keys().parts().stream().mapToInt(part -> 16 + part.boundBytes()).sum();
+          case Commit commit ->
+              128
+                  + Edit.approximateBytes(commit.own())
+                  + commit.owed().stream()
+                      .mapToInt(share -> Edit.approximateBytes(share.edits()))
+                      .sum();
+          case Settle settle -> Edit.approximateBytes(settle.edits());
+          case Forget _, Pause _ -> 0;
+        };
+  }
+}

@@ -1,0 +1,92 @@
+package io.raftkv.domain.command;
+
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.ShardStep;
+import java.util.List;
+
+/** Estimates how large a command is, and how much work. */
+final class CommandSize {
+  /** The number of keys that a command counts for if only its application tells the number. */
+  private static final int WRITES_OF_RANGE_MAX = 1_000;
+
+  private CommandSize() {}
+
+  static int writes(Command command) {
+    return switch (command) {
+      case Command.Put _, Command.Delete _, Command.SetDeadline _ -> 1;
+      case Command.Batch batch -> batch.changes().size();
+      case Command.Txn txn -> Math.max(txn.then().size(), txn.otherwise().size());
+      case Command.Once once -> writes(once.command());
+      case Command.SentBy sent -> writes(sent.command());
+      case Command.ChangeAccess _, Command.NameStore _ -> 1;
+      case Command.Expire expire -> expire.lapsed().size();
+      case Command.ForShards(ShardStep step) ->
+          switch (step) {
+            case ShardStep.Adopt adopt -> Math.max(1, adopt.arrivals().size());
+            case ShardStep.Discard discard -> Math.min(discard.keysAtMost(), WRITES_OF_RANGE_MAX);
+            default -> 1;
+          };
+      case Command.ForClaims(ClaimStep.Commit commit) -> Math.max(1, commit.own().size());
+      case Command.ForClaims(ClaimStep.Settle settle) -> Math.max(1, settle.edits().size());
+      case Command.ForLease _, Command.ForClaims _ -> 1;
+      case Command.EndLeases end -> end.leases().size();
+      case Command.DeleteRange delete -> Math.min(delete.keysAtMost(), WRITES_OF_RANGE_MAX);
+      case Command.OrderedTxn txn -> txn.branches().writes();
+      case Command.Compact _, Command.LeapAhead _ -> 1;
+    };
+  }
+
+  static int approximateBytes(Command command) {
+    return switch (command) {
+      case Command.Put put -> 48 + put.key().size() + put.value().size();
+      case Command.Delete delete -> 32 + delete.key().size();
+      case Command.SetDeadline set -> 32 + set.key().size();
+      case Command.Batch batch -> 16 + approximateBytes(batch.changes());
+      case Command.Txn txn -> {
+        int sum = 24 + approximateBytes(txn.then()) + approximateBytes(txn.otherwise());
+        for (Comparison comparison : txn.comparisons()) {
+          sum += 32 + comparison.key().size();
+          if (comparison.operand() instanceof Comparison.Operand.Content(Value value)) {
+            sum += value.size();
+          }
+        }
+        yield sum;
+      }
+      case Command.Once once -> 16 + once.id().client().length() + approximateBytes(once.command());
+      case Command.SentBy sent -> 64 + approximateBytes(sent.command());
+      case Command.ChangeAccess access -> access.change().approximateBytes();
+      case Command.NameStore _ -> 16;
+      case Command.Expire expire -> {
+        int sum = 16;
+        for (Command.Lapsed lapsed : expire.lapsed()) {
+          sum += 16 + lapsed.key().size();
+        }
+        yield sum;
+      }
+      case Command.ForShards(ShardStep step) -> step.approximateBytes();
+      case Command.ForClaims(ClaimStep step) -> step.approximateBytes();
+      case Command.ForLease _ -> 32;
+      case Command.EndLeases end -> 32 + 16 * end.leases().size();
+      case Command.DeleteRange delete -> 48 + bytes(delete.ranges());
+      case Command.OrderedTxn txn -> 16 + txn.branches().approximateBytes();
+      case Command.Compact _, Command.LeapAhead _ -> 16;
+    };
+  }
+
+  private static int bytes(List<KeyRange> ranges) {
+    int sum = 0;
+    for (KeyRange range : ranges) {
+      sum += 32 + range.boundBytes();
+    }
+    return sum;
+  }
+
+  private static int approximateBytes(List<Command.Change> changes) {
+    int sum = 0;
+    for (Command.Change change : changes) {
+      sum += approximateBytes(change);
+    }
+    return sum;
+  }
+}

@@ -1,0 +1,152 @@
+package io.raftkv.domain.shard;
+
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/** The table of shards at one moment, with the rules for its changes. Immutable. */
+public final class ShardMap {
+  /** The table of a store that has no shards. */
+  public static final ShardMap EMPTY = new ShardMap(List.of(), List.of(), List.of());
+
+  private static final Comparator<@Nullable Key> FIRST_TO_LAST =
+      Comparator.nullsFirst(Comparator.naturalOrder());
+  private static final Comparator<Shard> OLDEST_FIRST =
+      Comparator.comparingLong(Shard::sinceMillis).thenComparingLong(Shard::id);
+
+  private final List<Shard> all;
+  private final List<Shard> live;
+  private final Map<Long, Shard> byId = new HashMap<>();
+  private final List<ShardEntry.Together> together;
+  private final List<ShardEntry.Handover> handovers;
+
+  /** Creates a table of these entries. */
+  public ShardMap(
+      List<Shard> shards, List<ShardEntry.Together> together, List<ShardEntry.Handover> handovers) {
+    this.all = List.copyOf(shards);
+    this.live =
+        shards.stream()
+            .filter(Shard::isLive)
+            .sorted((one, other) -> FIRST_TO_LAST.compare(one.range().from(), other.range().from()))
+            .toList();
+    this.together = List.copyOf(together);
+    this.handovers = List.copyOf(handovers);
+    shards.forEach(shard -> byId.put(shard.id(), shard));
+  }
+
+  /** Returns all shards, with those that have ended, by ascending id. */
+  public List<Shard> all() {
+    return all;
+  }
+
+  /** Returns the shards that have keys or get them, in the order of the keys. */
+  public List<Shard> live() {
+    return live;
+  }
+
+  /** Returns the ranges that no border between shards may cut. */
+  public List<ShardEntry.Together> together() {
+    return together;
+  }
+
+  /** Returns the moves that ended lately, the oldest first. */
+  public List<ShardEntry.Handover> handovers() {
+    return handovers;
+  }
+
+  /** Returns the shard with the id; null if there is none. */
+  public @Nullable Shard find(long id) {
+    return byId.get(id);
+  }
+
+  /** Returns the shard of the key; null if the first group has it. */
+  public @Nullable Shard shardOf(Key key) {
+    int low = 0;
+    int high = live.size() - 1;
+    while (low <= high) {
+      int middle = (low + high) >>> 1;
+      if (live.get(middle).range().reachesDownTo(key)) {
+        low = middle + 1;
+      } else {
+        high = middle - 1;
+      }
+    }
+    return high >= 0 && live.get(high).range().reachesUpTo(key) ? live.get(high) : null;
+  }
+
+  /** Returns the shards that have some keys of the range, in the order of the keys. */
+  public List<Shard> touching(KeyRange range) {
+    return live.stream().filter(shard -> !shard.range().and(range).isEmpty()).toList();
+  }
+
+  /** Returns keys that are kept together, and lie partly in the range; null if there are none. */
+  public ShardEntry.@Nullable Together cutBy(KeyRange range) {
+    return together.stream().filter(kept -> cuts(range, kept.range())).findFirst().orElse(null);
+  }
+
+  /** Returns whether one group has all keys of the range. */
+  public boolean isInOneGroup(KeyRange range) {
+    return live.stream().noneMatch(shard -> cuts(shard.range(), range));
+  }
+
+  private static boolean cuts(KeyRange range, KeyRange other) {
+    return !range.and(other).isEmpty() && !KeyRanges.of(List.of(range)).covers(other);
+  }
+
+  /**
+   * Returns the group from which a new shard would take the range; empty if it cannot. The range
+   * must lie between the shards, or at one end of a shard that serves and takes no keys itself. It
+   * must not cut keys that are kept together.
+   */
+  public OptionalLong sourceOf(KeyRange range) {
+    if (KeyRanges.of(List.of(range)).isEmpty() || cutBy(range) != null || !isInOneGroup(range)) {
+      return OptionalLong.empty();
+    }
+    List<Shard> touched = touching(range);
+    if (touched.isEmpty()) {
+      return OptionalLong.of(0);
+    }
+    Shard host = touched.getFirst();
+    boolean can =
+        host.stage() == Shard.Stage.SERVING
+            && KeyRanges.of(List.of(host.range())).without(range).parts().size() == 1
+            && live.stream().noneMatch(other -> other.isMoving() && other.target() == host.id());
+    return can ? OptionalLong.of(host.id()) : OptionalLong.empty();
+  }
+
+  /** Returns whether keys are on their way from the group or to it. */
+  public boolean isBusy(long group) {
+    return live.stream().anyMatch(shard -> shard.occupies(group));
+  }
+
+  /**
+   * Returns whether the shard can give its keys to the first group, or to a neighbour. Neither
+   * shard may be busy.
+   */
+  public boolean canMerge(long id, long into) {
+    Shard shard = find(id);
+    Shard other = find(into);
+    return shard != null
+        && shard.isLive()
+        && !isBusy(id)
+        && (into == 0
+            || (other != null && other.isLive() && !isBusy(into) && shard.joined(other) != null));
+  }
+
+  /**
+   * Returns whether the keys of the shard may move now. Two moves of one group would stop each
+   * other again and again, so they take turns.
+   */
+  public boolean hasTurn(Shard shard) {
+    return shard.isMoving()
+        && live.stream()
+            .noneMatch(
+                other -> other.occupies(shard.partner()) && OLDEST_FIRST.compare(other, shard) < 0);
+  }
+}
