@@ -1,6 +1,7 @@
 package io.raftkv.domain.state;
 
 import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.ShardEntry;
@@ -24,6 +25,7 @@ public final class StateImage implements StateSource, HeldKeys {
   private final List<ClientRequests> clients;
   private final List<ShardEntry> shards;
   private volatile boolean spoiled;
+  private volatile boolean onlyHeld;
 
   StateImage(
       KeySpace keySpace,
@@ -62,6 +64,24 @@ public final class StateImage implements StateSource, HeldKeys {
   @Override
   public boolean isVoid() {
     return spoiled || !keySpace.holds(view.revision());
+  }
+
+  /**
+   * Says that only the {@linkplain #held held} keys will be read. The image then stays good while
+   * other keys arrive, and while the group gives keys away.
+   */
+  public StateImage forHeldKeys() {
+    onlyHeld = true;
+    return this;
+  }
+
+  /** Notes that a move replaces the versions of a key, and returns whether the image is void. */
+  boolean spoil(Key key, VersionedValue next) {
+    boolean keepsPast = next.previous() != null && next.modRevision() > view.revision();
+    if (!onlyHeld || (!keepsPast && held().contains(key))) {
+      spoiled = true;
+    }
+    return spoiled;
   }
 
   void spoil() {
