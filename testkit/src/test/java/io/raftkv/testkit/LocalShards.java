@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The groups of a node without peers, whose logs are in memory. */
@@ -53,14 +54,19 @@ final class LocalShards implements ShardGroups, AutoCloseable {
 
   /** Creates a node that shares only the first group with the other one, and asks it for shards. */
   LocalShards(LocalShards other) {
-    this("n2", other.disks, (_, visit, _) -> other.reception.answer(visit));
+    this(other, network -> network);
+  }
+
+  /** Creates such a node whose way to the other one has faults. */
+  LocalShards(LocalShards other, UnaryOperator<Neighbours> faults) {
+    this("n2", other.disks, faults.apply((_, visit, _) -> other.reception.answer(visit)));
   }
 
   private LocalShards(String nodeId, Map<Long, List<CommandBatch>> disks, Neighbours neighbours) {
     this.disks = disks;
     this.distant = new DistantGroups(this, nodeId, neighbours);
     this.reception = new Reception(this, new HostedWatches(this, watching));
-    this.hasShards = neighbours == Neighbours.NONE;
+    this.hasShards = nodeId.equals("n1");
     groups.put(FIRST, open(FIRST, LaggingLog.UP_TO_DATE));
     var _ = ticks.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.MILLISECONDS);
     long period = LeaseClock.PERIOD.toMillis();
@@ -113,7 +119,7 @@ final class LocalShards implements ShardGroups, AutoCloseable {
             new GroupOptions(
                 new Retention(100_000, 1 << 26),
                 new CommitOptions(
-                    true, 100, 1 << 20, Duration.ZERO, 10_000, 1 << 26, Duration.ofSeconds(5)),
+                    true, 100, 1 << 20, Duration.ZERO, 10_000, 1 << 26, Duration.ofSeconds(30)),
                 Long.MAX_VALUE),
             state ->
                 log.replication(

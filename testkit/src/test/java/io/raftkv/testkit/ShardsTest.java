@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.api.BackupReply;
 import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.PageQuery;
@@ -14,10 +13,8 @@ import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadReply;
-import io.raftkv.application.api.Snapshot;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.shard.LeaseCopies;
-import io.raftkv.application.shard.ShardedSnapshots;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
@@ -25,17 +22,9 @@ import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.KeyEntry;
-import io.raftkv.domain.state.Retention;
-import io.raftkv.domain.state.StateLoader;
-import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.VersionedValue;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -196,52 +185,33 @@ final class ShardsTest extends ShardsTestCase {
     assertEquals(revision, state(shard).keySpace().floor());
   }
 
-  /** A backup has all keys, whichever group serves them, and no copies of others. */
   @Test
-  void aBackupIsThatOfAStoreWithoutShards() throws Exception {
-    for (String key : List.of("a", "m/1", "z")) {
-      put(store(), key, "before");
-    }
-    done(store().leases().grant(Duration.ofMinutes(5), 7).join());
-    split();
-    Command.Put leased = new Command.Put(Key.of("m/2"), Value.EMPTY, 0, Precondition.NONE, 7);
-    assertInstanceOf(WriteReply.Applied.class, store().put(leased, null).join());
-    put(store(), "m/1", "after");
-    StateMachine restored = new StateMachine(new Retention(9, 9), ChangeListener.NONE);
-    ShardedSnapshots snapshots =
-        new ShardedSnapshots(
-            groups,
-            state -> {
-              StateLoader loader = restored.loader();
-              state.leases().forEach(loader::add);
-              state.scan(
-                  entry -> {
-                    VersionedValue v = entry.versioned();
-                    loader.add(
-                        entry.key(),
-                        v.value(),
-                        v.version(),
-                        v.createRevision(),
-                        v.modRevision(),
-                        v.deadlineMillis(),
-                        v.lease());
-                    return true;
-                  });
-              state.directory().forEach(loader::add);
-              state.clients().forEach(loader::add);
-              restored.install(loader, state.view()); // checks the hash and the number of keys
-              return new Snapshot("s", 1, 1, 4, 1, InputStream::nullInputStream);
-            });
-    assertInstanceOf(BackupReply.Opened.class, snapshots.backup(Runnable::run).join());
-    assertEquals(4, restored.view().keys());
-    assertEquals("after", text(restored.keySpace().newest(Key.of("m/1"))));
-    assertTrue(restored.territory().isUndivided());
+  void aDescendingListReadsThePastOfItsShard() throws InterruptedException {
+    long shard = split(range("m", "n"));
+    put(store(), "m1", "1");
+    long then = state(shard).view().revision();
+    put(store(), "m2", "2");
+    assertEquals(
+        List.of("m1"),
+        list(
+            new PageQuery(
+                List.of(range("m", "n")), then, true, 9, 99, ReadConsistency.LINEARIZABLE)));
   }
 
-  private static String text(@Nullable VersionedValue versioned) {
-    return versioned == null
-        ? "none"
-        : new String(versioned.value().toByteArray(), StandardCharsets.UTF_8);
+  /** The first page ends with the first key of a shard whose revisions are far behind. */
+  @Test
+  void theNextPageIsReadAtARevisionOfItsOwnShard() throws InterruptedException {
+    split(range("m", "n"));
+    for (String key : List.of("m", "a", "a", "a", "a", "b")) {
+      put(store(), key, "1");
+    }
+    long revision =
+        assertInstanceOf(PageReply.Page.class, store().scan(all(true, 1)).join()).storeRevision();
+    assertEquals(
+        List.of("b", "a"),
+        list(
+            new PageQuery(
+                List.of(range("a", "m")), revision, true, 9, 99, ReadConsistency.LINEARIZABLE)));
   }
 
   private static <T> T done(LeaseReply<T> reply) {

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 
 /** A store over several groups. The keys that begin with m/ can get a shard of their own. */
 abstract class ShardsTestCase {
-  private static final Caller ANYBODY = new Caller.Unchecked(Origin.of("127.0.0.1", true, "r1"));
+  static final Caller ANYBODY = new Caller.Unchecked(Origin.of("127.0.0.1", true, "r1"));
   private static final KeyRange MOVED = KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8));
 
   final LocalShards groups = new LocalShards();

@@ -26,8 +26,11 @@ record Delivery(ShardGroups groups, Sender sender, TransactionCounts counts) {
     if (groups.map().all().isEmpty()) {
       return LocalPlace.first(groups).write(sender, call);
     }
-    if (call instanceof StoreCall.RunOrdered(var transaction, _)
-        && Transactions.fault(transaction) instanceof OrderedTxnReply.Fault fault) {
+    OrderedTxnReply.Fault fault =
+        call instanceof StoreCall.RunOrdered(var transaction, _)
+            ? Transactions.fault(transaction)
+            : null;
+    if (fault != null) {
       return CompletableFuture.completedFuture(
           new VisitReply.RanOrdered(new OrderedTxnReply.Invalid(fault)));
     }

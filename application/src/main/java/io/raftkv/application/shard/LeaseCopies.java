@@ -1,6 +1,7 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.domain.command.Command;
@@ -67,11 +68,14 @@ public final class LeaseCopies {
     CompletableFuture<@Nullable WriteReply> obstacle = CompletableFuture.completedFuture(null);
     for (long id : leases) {
       Lease lease = groups.first().stateMachine().leases().get(id);
-      if (lease == null) {
-        return CompletableFuture.completedFuture(
-            new WriteReply.Applied(new Outcome.LeaseNotFound()));
-      }
       Lease known = group.stateMachine().leases().get(id);
+      if (lease == null) {
+        obstacle =
+            obstacle.thenCompose(
+                before ->
+                    before == null ? drop(group, id) : CompletableFuture.completedFuture(before));
+        continue;
+      }
       if (known == null || known.timeToLiveMillis() != lease.timeToLiveOfCopies()) {
         Command copy = new Command.ForShards(new ShardStep.CopyLease(copyOf(lease)));
         obstacle =
@@ -86,6 +90,27 @@ public final class LeaseCopies {
       }
     }
     return obstacle;
+  }
+
+  /**
+   * Ends the copy of a lease that has ended. The group then judges the write itself: it may be a
+   * retry, or name the lease in a list that does not run.
+   */
+  private CompletableFuture<@Nullable WriteReply> drop(Group group, long id) {
+    return group
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .<@Nullable WriteReply>thenApply(
+            reached -> {
+              if (reached.refusal() != null) {
+                return new WriteReply.Refused(reached.refusal());
+              }
+              if (group.stateMachine().leases().get(id) == null) {
+                return null;
+              }
+              var _ = end(group);
+              return new WriteReply.Refused(Refusal.MOVED);
+            });
   }
 
   static Arrival.LeaseCopy copyOf(Lease lease) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A group in which this node takes part. */
 record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
@@ -43,12 +44,12 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
     CompletableFuture<VisitReply> reply = call.at(group.store().forSender(sender));
     return id == 0
         ? reply
-        : reply.thenApply(now -> hasLeft(now) ? call.refused(Refusal.MOVED) : dated(now));
+        : reply.thenApply(now -> hasLeft(now.refusal()) ? call.refused(Refusal.MOVED) : dated(now));
   }
 
-  /** Returns whether this replica has left the group while it had the request. */
-  private static boolean hasLeft(VisitReply reply) {
-    return reply.refusal() == Refusal.REMOVED || reply.refusal() == Refusal.SHUTTING_DOWN;
+  /** Returns whether the refusal says that this replica has stopped serving, while others may. */
+  static boolean hasLeft(@Nullable Refusal why) {
+    return why == Refusal.REMOVED || why == Refusal.SHUTTING_DOWN || why == Refusal.RECOVERING;
   }
 
   /** Adds the revision of the directory that the group knows, now that it has read. */
@@ -71,7 +72,8 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
         .lend(group, call.leases(), () -> call.at(group.store().forSender(sender)), call::failed)
         .thenApply(
             reply ->
-                hasLeft(reply) || (wasBehind && reply.failure() instanceof WriteReply.Denied)
+                hasLeft(reply.refusal())
+                        || (wasBehind && reply.failure() instanceof WriteReply.Denied)
                     ? call.refused(Refusal.MOVED)
                     : reply);
   }

@@ -55,9 +55,14 @@ record Part(@Nullable Shard shard, List<KeyRange> ranges) {
   static List<Part> byShard(List<KeyRange> ranges, ShardMap map) {
     Map<Long, Part> parts = new LinkedHashMap<>();
     for (Part part : of(ranges, map)) {
-      parts.merge(part.shard == null ? 0 : part.shard.id(), part, Part::with);
+      parts.merge(part.group(), part, Part::with);
     }
     return List.copyOf(parts.values());
+  }
+
+  /** Returns the id of the shard; 0 for the first group. */
+  long group() {
+    return shard == null ? 0 : shard.id();
   }
 
   private Part with(Part more) {
@@ -101,6 +106,7 @@ record Part(@Nullable Shard shard, List<KeyRange> ranges) {
     Group group = groups.of(shard.id());
     return group != null
             && isReady(group)
+            && group.readGate().hasCaughtUp()
             && shard.replicas().containsKey(groups.distant().nodeId())
         ? new LocalPlace(groups, shard.id(), group)
         : new DistantPlace(groups.distant(), shard);

@@ -3,18 +3,18 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadFailure;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.visit.Sender;
 import io.raftkv.application.visit.StoreCall;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.state.KeyEntry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The reading of one page from several shards, in the order of the keys. The keys of each shard are
@@ -26,6 +26,7 @@ final class PartedScan {
   private final PageQuery query;
 
   private final List<KeyEntry> entries = new ArrayList<>();
+  private final Map<Long, Long> revisions = new HashMap<>(); // at which the groups are read
   private long bytes;
   private long total;
   private boolean hasMore;
@@ -39,22 +40,27 @@ final class PartedScan {
   }
 
   CompletableFuture<PageReply> run(List<Part> parts) {
+    // The query's revision counts only in the shard where the page begins.
+    revisions.put(firstGroup(parts), query.revision());
     return next(query.reverse() ? parts.reversed() : parts);
   }
 
   private CompletableFuture<PageReply> next(List<Part> parts) {
     if (parts.isEmpty() || (hasMore && !query.counts())) {
       return CompletableFuture.completedFuture(
-          new PageReply.Page(entries, hasMore, readAt, total, current));
+          new PageReply.Page(entries, hasMore, revisionOfNextPage(), total, current));
     }
     return read(parts.getFirst())
         .thenCompose(
             reply ->
                 switch (reply) {
                   case PageReply.Page page -> {
+                    revisions.put(parts.getFirst().group(), page.storeRevision());
                     add(page);
                     yield next(parts.subList(1, parts.size()));
                   }
+                  case ReadFailure.Compacted _ when query.revision() == 0 ->
+                      CompletableFuture.completedFuture(new ReadFailure.Refused(Refusal.MOVED));
                   case ReadFailure failure -> CompletableFuture.completedFuture(failure);
                 });
   }
@@ -79,7 +85,7 @@ final class PartedScan {
     PageQuery here =
         new PageQuery(
             part.ranges(),
-            revisionOf(part),
+            revisions.getOrDefault(part.group(), 0L),
             query.reverse(),
             Math.max(1, query.limit() - entries.size()),
             Math.max(0, query.valueBytes() - bytes),
@@ -90,27 +96,21 @@ final class PartedScan {
         .thenApply(reply -> ((VisitReply.Listed) reply).reply());
   }
 
-  /**
-   * Returns the revision at which to read the part. The query's revision comes from the page before
-   * this one, and counts only in the shard where that page ended.
-   */
-  private long revisionOf(Part part) {
-    List<KeyRange> ranges = query.ranges();
-    if (query.revision() == 0 || ranges.isEmpty()) {
-      return 0;
+  /** Returns the revision of the shard in which the next page begins. */
+  private long revisionOfNextPage() {
+    if (!hasMore || revisions.size() == 1) {
+      return readAt;
     }
-    KeyRange end = query.reverse() ? ranges.getLast() : ranges.getFirst();
-    Key last = query.reverse() ? end.to() : end.from();
-    boolean follows = query.reverse() ? !end.toInclusive() : !end.fromInclusive();
-    ShardMap shards = groups.map();
-    @Nullable Shard there = last == null || !follows ? firstShard(shards) : shards.shardOf(last);
-    @Nullable Shard here = part.shard();
-    boolean same = there == null ? here == null : here != null && here.id() == there.id();
-    return same ? query.revision() : 0;
+    Key last = entries.getLast().key();
+    List<KeyRange> rest =
+        query.ranges().stream()
+            .map(range -> query.reverse() ? range.to(last, false) : range.from(last, false))
+            .filter(range -> !range.isEmpty())
+            .toList();
+    return revisions.getOrDefault(firstGroup(Part.of(rest, groups.map())), readAt);
   }
 
-  private @Nullable Shard firstShard(ShardMap shards) {
-    List<Part> parts = Part.of(query.ranges(), shards);
-    return (query.reverse() ? parts.getLast() : parts.getFirst()).shard();
+  private long firstGroup(List<Part> parts) {
+    return (query.reverse() ? parts.getLast() : parts.getFirst()).group();
   }
 }

@@ -50,7 +50,7 @@ record Route(Map<Long, List<KeyRange>> holders, Map<Long, Long> former, @Nullabl
               ? route.thenCombine(
                   Part.place(shard.source(), groups).holds(shard.range()),
                   (known, holds) -> known.withMoving(shard, part, holds))
-              : route.thenApply(known -> known.with(shard == null ? 0 : shard.id(), part));
+              : route.thenApply(known -> known.with(part.group(), part));
     }
     return route;
   }

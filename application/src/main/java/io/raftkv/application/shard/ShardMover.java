@@ -51,11 +51,11 @@ public final class ShardMover {
     }
     formingNanos
         .keySet()
-        .removeIf(
-            id ->
-                !(groups.map().find(id) instanceof Shard shard)
-                    || shard.attempt() > 0
-                    || led(shard.source()) == null);
+        .retainAll(
+            shards().stream()
+                .filter(shard -> shard.attempt() == 0 && led(shard.source()) != null)
+                .map(Shard::id)
+                .toList());
     for (Shard shard : shards()) {
       try {
         look(shard);
@@ -169,7 +169,8 @@ public final class ShardMover {
   }
 
   private Map<String, String> nodesOf(long id) {
-    return groups.map().find(id) instanceof Shard shard ? shard.replicas() : Map.of();
+    Shard shard = groups.map().find(id);
+    return shard != null ? shard.replicas() : Map.of();
   }
 
   /**

@@ -98,7 +98,11 @@ final class TwoPhaseCommit {
   private CompletableFuture<VisitReply> claimAll() {
     return claim(Stream.of(home))
         .thenCompose(_ -> claim(obstacle() == null ? others() : Stream.of()))
-        .thenCompose(_ -> obstacle() instanceof WriteReply why ? abort(call.failed(why)) : judge());
+        .thenCompose(
+            _ -> {
+              WriteReply why = obstacle();
+              return why == null ? judge() : abort(call.failed(why));
+            });
   }
 
   private CompletableFuture<?> claim(Stream<Long> from) {
@@ -127,12 +131,9 @@ final class TwoPhaseCommit {
   /** Returns whether the next attempt may get further than one that has failed like this. */
   private static boolean isPassing(WriteReply why) {
     return switch (why) {
-      case WriteReply.Unknown _,
-          WriteReply.Applied(Outcome.LeaseNotFound _),
-          WriteReply.Applied(Outcome.ShardStepRefused _) ->
-          true;
-      case WriteReply.Refused(Refusal refusal) ->
-          refusal == Refusal.REMOVED || refusal == Refusal.SHUTTING_DOWN;
+      case WriteReply.Unknown _, WriteReply.Applied(Outcome.ShardStepRefused _) -> true;
+
+      case WriteReply.Refused(Refusal refusal) -> LocalPlace.hasLeft(refusal);
       default -> false;
     };
   }

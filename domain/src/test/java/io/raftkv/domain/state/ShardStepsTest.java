@@ -12,8 +12,6 @@ import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.command.CommandBatch;
-import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
@@ -29,7 +27,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -42,86 +39,8 @@ final class ShardStepsTest {
   private static final Move OUT = new Move(1, false);
   private static final Outcome REFUSED = new Outcome.ShardStepRefused();
 
-  private final Group from = new Group();
-  private final Group to = new Group();
-
-  /** A state machine with its log. */
-  private static final class Group {
-    private final StateMachine machine =
-        new StateMachine(new Retention(1_000, 1 << 20), ChangeListener.NONE);
-    private long index;
-
-    Outcome apply(Command command) {
-      return machine
-          .apply(new LogEntry(1, ++index, new CommandBatch(1_000 + index, List.of(command))))
-          .getFirst();
-    }
-
-    Outcome apply(ShardStep step) {
-      return apply(new Command.ForShards(step));
-    }
-
-    List<KeyChange> changes(long revision) {
-      return Objects.requireNonNull(machine.history().at(revision)).changes();
-    }
-
-    Lease lease() {
-      return Objects.requireNonNull(machine.leases().get(7));
-    }
-
-    List<String> content(KeyRange range) {
-      List<String> content = new ArrayList<>();
-      machine
-          .keySpace()
-          .scan(
-              range,
-              Long.MAX_VALUE,
-              false,
-              entry -> content.add(entry.key().utf8() + " " + text(entry.versioned())));
-      return content;
-    }
-
-    private static String text(VersionedValue versioned) {
-      return versioned.value()
-          + " "
-          + versioned.version()
-          + " "
-          + versioned.createRevision()
-          + " "
-          + versioned.modRevision()
-          + " "
-          + versioned.deadlineMillis()
-          + " "
-          + versioned.lease();
-    }
-
-    /** Loads a snapshot of the state, which checks the hash and the counts. */
-    void checkImage() {
-      try (StateImage image = machine.image()) {
-        StateLoader loader = machine.loader();
-        image.shards().forEach(loader::add);
-        image.leases().forEach(loader::add);
-        image.scan(
-            entry -> {
-              VersionedValue v = entry.versioned();
-              loader.add(
-                  entry.key(),
-                  v.value(),
-                  v.version(),
-                  v.createRevision(),
-                  v.modRevision(),
-                  v.deadlineMillis(),
-                  v.lease());
-              return true;
-            });
-        image.directory().forEach(loader::add);
-        image.clients().forEach(loader::add);
-        assertEquals(image.view().hash(), loader.hash());
-        assertEquals(image.view().keys(), loader.keys());
-        assertFalse(image.isVoid());
-      }
-    }
-  }
+  private final LoggedState from = new LoggedState();
+  private final LoggedState to = new LoggedState();
 
   private static Command.Put put(String key, String value, long lease) {
     return new Command.Put(Key.of(key), Value.of(value), 0, Precondition.NONE, lease);
@@ -317,10 +236,11 @@ final class ShardStepsTest {
         from.apply(new ShardStep.Add(MOVED, Map.of("n1", "h:1"))));
     KeyRange within = KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8));
     assertEquals(REFUSED, from.apply(new ShardStep.Add(within, Map.of())));
-    assertEquals(REFUSED, from.apply(new ShardStep.Remove(1)));
+
     assertEquals(
         new Outcome.ShardStepDone(1, false),
         from.apply(new ShardStep.Advance(1, Shard.Stage.FILLING, true)));
+    assertEquals(REFUSED, from.apply(new ShardStep.Remove(1)), "keys may be on their way");
     ShardStep back = new ShardStep.Advance(1, Shard.Stage.RETURNING, false);
     assertEquals(REFUSED, from.apply(back), "keys may be on their way");
     from.apply(new ShardStep.Advance(1, Shard.Stage.SERVING, false));

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +54,9 @@ interface Form {
       if (generic.getRawType() == List.class) {
         return new Many(element, List::copyOf);
       }
+      if (generic.getRawType() == Map.class) {
+        return map(element, of(generic.getActualTypeArguments()[1]));
+      }
       if (generic.getRawType() == Set.class) {
         return new Many(element, Set::copyOf);
       }
@@ -84,6 +88,7 @@ interface Form {
         Map.entry(int.class, small),
         Map.entry(Integer.class, small),
         Map.entry(boolean.class, flag),
+        Map.entry(Boolean.class, flag),
         Map.entry(byte[].class, nullable(bytes)),
         Map.entry(
             String.class,
@@ -228,6 +233,29 @@ interface Form {
             }
           }
           throw new IllegalArgumentException("an unknown " + type.getSimpleName() + " " + name);
+        });
+  }
+
+  /** Returns the form of a map: a list of its keys, and one of its values. */
+  private static Form map(Form key, Form value) {
+    Form keys = new Many(key, List::copyOf);
+    Form values = new Many(value, List::copyOf);
+    return new Basic(
+        Map.of(),
+        (v, out) -> {
+          keys.write(((Map<?, ?>) v).keySet(), out);
+          values.write(((Map<?, ?>) v).values(), out);
+        },
+        in -> {
+          if (!(keys.read(in) instanceof List<?> names && values.read(in) instanceof List<?> all)
+              || names.size() != all.size()) {
+            throw new IllegalArgumentException("a map whose keys and values do not match");
+          }
+          Map<Object, Object> map = new LinkedHashMap<>();
+          for (int i = 0; i < names.size(); i++) {
+            map.put(names.get(i), all.get(i));
+          }
+          return map;
         });
   }
 

@@ -7,13 +7,17 @@ import io.raftkv.domain.access.DirectoryHead;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.Arrival;
+import io.raftkv.domain.shard.Claim;
+import io.raftkv.domain.shard.Edit;
 import io.raftkv.domain.shard.Move;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
@@ -33,12 +37,42 @@ final class ShardCodecTest {
   private static final User ANN =
       new User(new UUID(1, 2), "ann", "$", Role.WRITE, Scope.ALL, false, false, 0, 1, 1);
 
-  static Stream<ShardStep> steps() {
+  private static final UUID ID = new UUID(3, 4);
+  private static final List<Edit> EDITS =
+      List.of(
+          new Edit.Put(Key.of("a"), Value.of("v"), 1, 2),
+          new Edit.Put(Key.of("b"), null, 3, 4),
+          new Edit.Delete(RANGE));
+  private static final List<Claim.Share> OWED =
+      List.of(new Claim.Share(2, EDITS), new Claim.Share(0, List.of()));
+
+  static Stream<Command> commands() {
+    return Stream.concat(
+        steps().map(Command.ForShards::new),
+        Stream.of(
+                new ClaimStep.Take(ID, 5, KeyRanges.ALL.without(RANGE)),
+                new ClaimStep.Commit(ID, EDITS, OWED, null),
+                new ClaimStep.Commit(
+                    ID,
+                    List.of(),
+                    OWED,
+                    new ClaimStep.Answer("c", 6, new Outcome.BatchApplied(7, List.of(8L)))),
+                new ClaimStep.Settle(ID, EDITS),
+                new ClaimStep.Forget(ID),
+                new ClaimStep.Pause(9))
+            .map(Command.ForClaims::new));
+  }
+
+  private static Stream<ShardStep> steps() {
     Arrival.LeaseCopy lease = new Arrival.LeaseCopy(7, 60_000);
     return Stream.of(
         new ShardStep.Add(RANGE, NODES),
         new ShardStep.Advance(3, Shard.Stage.SERVING, true),
         new ShardStep.Remove(4),
+        new ShardStep.Add(RANGE, NODES, true),
+        new ShardStep.Merge(3, 4),
+        new ShardStep.KeepTogether(new ShardEntry.Together(RANGE, 9)),
+        new ShardStep.LetSplit(RANGE),
         new ShardStep.Place(3, NODES),
         new ShardStep.Release(6, new Move(3, true), RANGE),
         new ShardStep.Adopt(
@@ -56,9 +90,9 @@ final class ShardCodecTest {
   }
 
   @ParameterizedTest
-  @MethodSource("steps")
-  void aStepSurvivesItsEncoding(ShardStep step) throws Exception {
-    CommandBatch batch = new CommandBatch(8, List.of(new Command.ForShards(step)));
+  @MethodSource("commands")
+  void aStepSurvivesItsEncoding(Command step) throws Exception {
+    CommandBatch batch = new CommandBatch(8, List.of(step));
     ByteBuffer bytes = ByteBuffer.allocate(BatchEncoder.size(batch));
     BatchEncoder.encode(batch, bytes);
     assertEquals(0, bytes.remaining());
@@ -75,6 +109,11 @@ final class ShardCodecTest {
         new ShardEntry.Holding(KeyRanges.ALL.without(RANGE), 3),
         new ShardEntry.Holding(KeyRanges.NONE, 0),
         new ShardEntry.LastId(4),
+        new ShardEntry.Together(RANGE, 5),
+        new ShardEntry.Handover(RANGE, 1, 2, 3),
+        new ShardEntry.ClaimGate(6, 7),
+        new Claim(ID, 1, KeyRanges.ALL, OWED),
+        new Shard(5, RANGE, Shard.Stage.FILLING, 2, 5, NODES, 4, true),
         new Shard(4, RANGE, Shard.Stage.RETURNING, 2, 5, NODES));
   }
 

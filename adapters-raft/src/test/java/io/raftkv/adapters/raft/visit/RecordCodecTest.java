@@ -1,0 +1,105 @@
+package io.raftkv.adapters.raft.visit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.application.visit.Sender;
+import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.Visit;
+import io.raftkv.application.visit.VisitReply;
+import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.ShardStep;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The messages about shards can be written, and keep the shape that other versions know. */
+final class RecordCodecTest {
+  private static final RecordCodec<Visit> QUESTIONS = new RecordCodec<>(Visit.class);
+
+  private final Set<String> shapes = new TreeSet<>();
+  private final Set<Type> seen = new HashSet<>();
+
+  static Stream<Visit.Question> questions() {
+    Command.Put put =
+        new Command.Put(Key.of("k"), Value.of("v"), 1, new Precondition.RevisionIn(List.of(2L)), 3);
+    return Stream.of(
+        new Visit.Request(
+            new Sender(null, 4, new RequestTrace("r", null, false)),
+            new StoreCall.Batch(List.of(put), new RequestId("c", 5))),
+        new Visit.Step(
+            new Command.ForShards(new ShardStep.Place(1, Map.of("n1", "a:1", "n2", "b:2")))),
+        new Visit.TakeClaim(new ClaimStep.Take(new UUID(6, 7), 8, KeyRanges.ALL), List.of(9L)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("questions")
+  void aMessageArrivesWholeOrNotAtAll(Visit.Question question) throws MalformedBytesException {
+    Visit visit = new Visit(3, question);
+    byte[] bytes = QUESTIONS.encode(visit);
+    assertEquals(visit, QUESTIONS.decode(ByteBuffer.wrap(bytes)));
+    for (int length = 0; length < bytes.length; length++) {
+      ByteBuffer beginning = ByteBuffer.wrap(bytes, 0, length);
+      assertThrows(MalformedBytesException.class, () -> QUESTIONS.decode(beginning));
+    }
+  }
+
+  @Test
+  void everyPartOfAMessageHasAForm() {
+    walk(Visit.class);
+    walk(VisitReply.class);
+    assertTrue(shapes.size() > 100);
+  }
+
+  /** Notes the shape of the type and of all that it contains. Fails if one has no form. */
+  private void walk(Type type) {
+    if (!seen.add(type)) {
+      return;
+    }
+    Form form = Form.of(type);
+    if (type instanceof ParameterizedType generic) {
+      Stream.of(generic.getActualTypeArguments()).forEach(this::walk);
+    } else if (type instanceof Class<?> one && form instanceof ChoiceForm) {
+      Stream.of(one.getPermittedSubclasses()).forEach(this::walk);
+    } else if (type instanceof Class<?> one && one.isEnum()) {
+      Stream.of(one.getEnumConstants())
+          .forEach(constant -> shapes.add(name(one) + " " + ((Enum<?>) constant).name() + ";"));
+    } else if (type instanceof Class<?> one && one.isRecord()) {
+      StringBuilder shape = new StringBuilder(name(one)).append(':');
+      for (RecordComponent component : one.getRecordComponents()) {
+        shape
+            .append(' ')
+            .append(name(component.getGenericType()))
+            .append(' ')
+            .append(component.getName())
+            .append(';');
+        walk(component.getGenericType());
+      }
+      shapes.add(shape.toString());
+    }
+  }
+
+  private static String name(Type type) {
+    return type.getTypeName().replaceAll("\\b[a-z]+\\.", "");
+  }
+}

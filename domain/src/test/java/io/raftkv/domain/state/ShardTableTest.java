@@ -1,0 +1,122 @@
+package io.raftkv.domain.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.ShardMap;
+import io.raftkv.domain.shard.ShardStep;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The rules by which shards are split, merged and kept whole. */
+final class ShardTableTest {
+  private static final Outcome REFUSED = new Outcome.ShardStepRefused();
+
+  private final LoggedState first = new LoggedState();
+
+  @AfterEach
+  void theTableSurvivesASnapshot() {
+    first.checkImage();
+  }
+
+  private static KeyRange range(String from, String to) {
+    return new KeyRange(Key.of(from), true, Key.of(to), false);
+  }
+
+  private static ShardStep add(String from, String to) {
+    return new ShardStep.Add(range(from, to), Map.of("n1", "h:1"));
+  }
+
+  private long done(ShardStep step) {
+    return assertInstanceOf(Outcome.ShardStepDone.class, first.apply(step)).number();
+  }
+
+  private ShardMap map() {
+    return first.machine.territory().map();
+  }
+
+  private Shard shard(long id) {
+    return Objects.requireNonNull(map().find(id));
+  }
+
+  /** Ends the move of the shard, and returns its attempt. */
+  private long move(long id) {
+    long attempt = done(new ShardStep.Advance(id, shard(id).stage(), true));
+    done(
+        new ShardStep.Advance(
+            id, shard(id).move().back() ? Shard.Stage.ENDED : Shard.Stage.SERVING, false));
+    return attempt;
+  }
+
+  @Test
+  void aShardGivesAwayOnlyOneOfItsEnds() {
+    move(done(add("b", "y")));
+    for (ShardStep wrong : List.of(add("c", "d"), add("b", "y"), add("a", "c"), add("a", "z"))) {
+      assertEquals(REFUSED, first.apply(wrong));
+    }
+    long tail = done(add("d", "y"));
+    long middle = done(add("c", "d"));
+    assertEquals(
+        List.of(range("b", "c"), range("c", "d"), range("d", "y")),
+        map().live().stream().map(Shard::range).toList());
+    assertEquals(shard(middle), map().shardOf(Key.of("c")));
+    assertNull(map().shardOf(Key.of("y")));
+    assertTrue(map().hasTurn(shard(tail)));
+    assertFalse(map().hasTurn(shard(middle)));
+  }
+
+  @Test
+  void aSplitThatHasNotBegunCanBeGivenUp() {
+    move(done(add("b", "y")));
+    long tail = done(add("d", "y"));
+    long middle = done(add("c", "d"));
+    assertEquals(REFUSED, first.apply(new ShardStep.Remove(tail)), "its keys would have no shard");
+    done(new ShardStep.Remove(middle));
+    done(new ShardStep.Remove(tail));
+    assertEquals(range("b", "y"), shard(1).range());
+    assertEquals(REFUSED, first.apply(new ShardStep.Advance(tail, Shard.Stage.FILLING, true)));
+  }
+
+  @Test
+  void onlyNeighboursThatAreNotBusyMerge() {
+    move(done(add("a", "b")));
+    move(done(add("b", "c")));
+    move(done(add("c", "d")));
+    assertEquals(REFUSED, first.apply(new ShardStep.Merge(1, 3)));
+    assertEquals(REFUSED, first.apply(new ShardStep.Merge(1, 1)));
+    done(new ShardStep.Merge(1, 2));
+    assertEquals(REFUSED, first.apply(new ShardStep.Merge(2, 3)));
+    assertEquals(REFUSED, first.apply(add("b", "bb")));
+    long attempt = move(1);
+    assertEquals(range("a", "c"), shard(2).range());
+    done(new ShardStep.Remove(1));
+    done(new ShardStep.Merge(2, 3));
+    assertTrue(move(2) > attempt, "the number of an attempt is never used again");
+  }
+
+  @Test
+  void noBorderCutsKeysThatAreKeptTogether() {
+    done(new ShardStep.KeepTogether(new ShardEntry.Together(range("m", "n"), 0)));
+    assertEquals(REFUSED, first.apply(add("a", "mm")));
+    assertEquals(REFUSED, first.apply(add("ma", "mb")));
+    move(done(add("m", "n")));
+    assertEquals(REFUSED, first.apply(add("mm", "n")));
+    assertEquals(
+        REFUSED,
+        first.apply(new ShardStep.KeepTogether(new ShardEntry.Together(range("l", "o"), 0))));
+    first.checkImage();
+    done(new ShardStep.LetSplit(range("m", "n")));
+    done(add("mm", "n"));
+  }
+}
