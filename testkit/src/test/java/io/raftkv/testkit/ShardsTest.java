@@ -15,6 +15,7 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.shard.LeaseCopies;
+import io.raftkv.application.shard.ShardedStores;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
@@ -25,6 +26,9 @@ import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.KeyEntry;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -212,6 +216,39 @@ final class ShardsTest extends ShardsTestCase {
         list(
             new PageQuery(
                 List.of(range("a", "m")), revision, true, 9, 99, ReadConsistency.LINEARIZABLE)));
+  }
+
+  @Test
+  void onlyTheShardsOfALeaseAreAskedAboutIt() throws InterruptedException {
+    done(store().leases().grant(Duration.ofMinutes(5), 7).join());
+    store().put(new Command.Put(Key.of("m/1"), Value.EMPTY, 0, Precondition.NONE, 7), null).join();
+    long with = split();
+    split(range("x", "y"));
+    Set<Long> visited = ConcurrentHashMap.newKeySet();
+    try (LocalShards node =
+        new LocalShards(
+            groups,
+            network ->
+                (address, visit, deadline) -> {
+                  visited.add(visit.shard());
+                  return network.ask(address, visit, deadline);
+                })) {
+      Leases leases = new ShardedStores(node).forCaller(ANYBODY).leases();
+      assertEquals(List.of(Key.of("m/1")), done(leases.show(7, 9).join()).keys());
+      assertEquals(1, done(leases.revoke(7).join()).keys());
+    }
+    assertEquals(Set.of(with), visited);
+    await("the loan ends", () -> state(0).territory().loans().of(7).isEmpty());
+  }
+
+  @Test
+  void aLargePageComesWhole() throws InterruptedException {
+    split();
+    IntStream.range(0, 10).forEach(i -> put(store(), "m/" + i, "x".repeat(1 << 20)));
+    PageQuery query =
+        new PageQuery(
+            KeyRange.ALL, true, Integer.MAX_VALUE, Long.MAX_VALUE, ReadConsistency.LINEARIZABLE);
+    assertEquals(IntStream.range(0, 10).mapToObj(i -> "m/" + i).toList().reversed(), list(query));
   }
 
   private static <T> T done(LeaseReply<T> reply) {

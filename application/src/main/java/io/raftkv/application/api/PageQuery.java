@@ -1,5 +1,6 @@
 package io.raftkv.application.api;
 
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.util.List;
 
@@ -46,5 +47,13 @@ public record PageQuery(
   /** Returns the same query for other ranges. */
   public PageQuery withRanges(List<KeyRange> others) {
     return new PageQuery(others, revision, reverse, limit, valueBytes, consistency, counts);
+  }
+
+  /** Returns the ranges that are left to scan after this key. */
+  public List<KeyRange> rangesAfter(Key last) {
+    return ranges.stream()
+        .map(range -> reverse ? range.to(last, false) : range.from(last, false))
+        .filter(range -> !range.isEmpty())
+        .toList();
   }
 }

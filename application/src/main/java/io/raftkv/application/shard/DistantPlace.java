@@ -24,6 +24,12 @@ record DistantPlace(DistantGroups groups, Shard shard) implements Place {
 
   @Override
   public CompletableFuture<VisitReply> read(Sender sender, StoreCall.Read call) {
+    return call instanceof StoreCall.Scan scan
+        ? new DistantScan(scan, piece -> ask(sender, piece)).run()
+        : ask(sender, call);
+  }
+
+  private CompletableFuture<VisitReply> ask(Sender sender, StoreCall.Read call) {
     return groups
         .ask(shard, new Visit.Request(sender, call), true)
         .thenApply(reply -> isAnswer(reply) ? reply : call.refused(whyNot(reply)));

@@ -10,6 +10,7 @@ import io.raftkv.domain.shard.Arrival;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.Lease;
+import io.raftkv.domain.state.Loans;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,12 +40,12 @@ public final class LeaseCopies {
    * @param failed returns the reply to a write that failed like this
    */
   <T> CompletableFuture<T> lend(
-      Group group,
+      LocalPlace place,
       Stream<Long> leases,
       Supplier<CompletableFuture<T>> write,
       Function<WriteReply, T> failed) {
     List<Long> named = leases.filter(id -> id != Command.NO_LEASE).distinct().toList();
-    if (named.isEmpty() || group == groups.first()) {
+    if (named.isEmpty() || place.id() == 0) {
       return write.get();
     }
     return groups
@@ -54,13 +55,33 @@ public final class LeaseCopies {
         .thenCompose(
             reached ->
                 reached.refusal() == null
-                    ? copy(group, named)
+                    ? note(place.id(), named)
+                        .thenCompose(
+                            failure ->
+                                failure == null
+                                    ? copy(place.group(), named)
+                                    : CompletableFuture.completedFuture(failure))
                     : CompletableFuture.completedFuture(new WriteReply.Refused(reached.refusal())))
         .thenCompose(
             obstacle ->
                 obstacle == null
                     ? write.get()
                     : CompletableFuture.completedFuture(failed.apply(obstacle)));
+  }
+
+  /** Notes the loans in the first group, and returns the reply that prevents it, or null. */
+  private CompletableFuture<@Nullable WriteReply> note(long shard, List<Long> leases) {
+    Loans loans = groups.first().stateMachine().territory().loans();
+    return leases.stream().allMatch(id -> loans.of(id).contains(shard))
+        ? CompletableFuture.completedFuture(null)
+        : submit(groups.first(), new ShardStep.Lend(shard, leases));
+  }
+
+  private static CompletableFuture<@Nullable WriteReply> submit(Group group, ShardStep step) {
+    return group
+        .commit()
+        .submit(new Command.ForShards(step))
+        .thenApply(reply -> reply instanceof WriteReply.Applied ? null : reply);
   }
 
   /** Copies the leases, and returns the reply that prevents it, or null. */
@@ -77,15 +98,12 @@ public final class LeaseCopies {
         continue;
       }
       if (known == null || known.timeToLiveMillis() != lease.timeToLiveOfCopies()) {
-        Command copy = new Command.ForShards(new ShardStep.CopyLease(copyOf(lease)));
+        ShardStep copy = new ShardStep.CopyLease(copyOf(lease));
         obstacle =
             obstacle.thenCompose(
                 before ->
                     before == null
-                        ? group
-                            .commit()
-                            .submit(copy)
-                            .thenApply(reply -> reply instanceof WriteReply.Applied ? null : reply)
+                        ? submit(group, copy)
                         : CompletableFuture.completedFuture(before));
       }
     }
@@ -152,15 +170,29 @@ public final class LeaseCopies {
         : group.commit().submit(new Command.ForShards(new ShardStep.EndCopies(orphans)));
   }
 
-  /**
-   * Ends the copies of one lease everywhere, and returns the number of keys that left with them.
-   */
-  CompletableFuture<Integer> end(Lease lease) {
+  /** Returns the shards that may have keys of the lease; of any lease if the id is 0. */
+  List<Place> holders(long lease) {
+    List<Long> lent = groups.first().stateMachine().territory().loans().of(lease);
+    return Part.live(groups).stream()
+        .filter(
+            shard ->
+                lease == 0
+                    ? shard.attempt() > 0
+                    : lent.contains(shard.id()) || hasCopyHere(shard, lease))
+        .map(shard -> Part.own(shard, groups))
+        .toList();
+  }
+
+  private boolean hasCopyHere(Shard shard, long lease) {
+    Group group = groups.of(shard.id());
+    return group != null && group.stateMachine().leases().get(lease) != null;
+  }
+
+  /** Ends the copies of one lease, and returns the number of keys that left with them. */
+  static CompletableFuture<Integer> end(Lease lease, List<Place> holders) {
     CompletableFuture<Integer> keys = CompletableFuture.completedFuture(0);
-    for (Shard shard : Part.live(groups)) {
-      if (shard.attempt() > 0) {
-        keys = keys.thenCombine(Part.own(shard, groups).endCopy(copyOf(lease)), Integer::sum);
-      }
+    for (Place place : holders) {
+      keys = keys.thenCombine(place.endCopy(copyOf(lease)), Integer::sum);
     }
     return keys;
   }

@@ -69,7 +69,7 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
     }
     boolean wasBehind = isBehind(sender);
     return new LeaseCopies(groups)
-        .lend(group, call.leases(), () -> call.at(group.store().forSender(sender)), call::failed)
+        .lend(this, call.leases(), () -> call.at(group.store().forSender(sender)), call::failed)
         .thenApply(
             reply ->
                 hasLeft(reply.refusal())
@@ -95,7 +95,7 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
   public CompletableFuture<VisitReply> claim(Visit.TakeClaim question) {
     ClaimStep.Take take = question.take();
     return new LeaseCopies(groups)
-        .lend(group, question.leases().stream(), () -> submit(take), failed -> failed)
+        .lend(this, question.leases().stream(), () -> submit(take), failed -> failed)
         .thenCompose(
             reply ->
                 reply instanceof WriteReply.Applied(Outcome.ShardStepDone _)
@@ -175,6 +175,7 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
                     reached.refusal()));
   }
 
+  /** Returns the keys with the copies of those that move, since rights are judged by them. */
   private List<Key> leasedNow(long lease, KeyRanges within, int keysAtMost) {
     Stream<Long> leases =
         lease == 0 ? group.stateMachine().leases().all().stream().map(Lease::id) : Stream.of(lease);
@@ -185,7 +186,7 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
             if (found.size() == keysAtMost) {
               return;
             }
-            if (within.contains(key) && group.stateMachine().territory().holds(key)) {
+            if (within.contains(key)) {
               found.add(key);
             }
           }

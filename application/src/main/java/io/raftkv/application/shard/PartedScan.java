@@ -7,7 +7,6 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.visit.Sender;
 import io.raftkv.application.visit.StoreCall;
 import io.raftkv.application.visit.VisitReply;
-import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
 import java.util.ArrayList;
@@ -87,7 +86,9 @@ final class PartedScan {
             part.ranges(),
             revisions.getOrDefault(part.group(), 0L),
             query.reverse(),
-            Math.max(1, query.limit() - entries.size()),
+            query.limit() == Integer.MAX_VALUE
+                ? query.limit()
+                : Math.max(1, query.limit() - entries.size()),
             Math.max(0, query.valueBytes() - bytes),
             query.consistency(),
             query.counts());
@@ -101,12 +102,7 @@ final class PartedScan {
     if (!hasMore || revisions.size() == 1) {
       return readAt;
     }
-    Key last = entries.getLast().key();
-    List<KeyRange> rest =
-        query.ranges().stream()
-            .map(range -> query.reverse() ? range.to(last, false) : range.from(last, false))
-            .filter(range -> !range.isEmpty())
-            .toList();
+    List<KeyRange> rest = query.rangesAfter(entries.getLast().key());
     return revisions.getOrDefault(firstGroup(Part.of(rest, groups.map())), readAt);
   }
 

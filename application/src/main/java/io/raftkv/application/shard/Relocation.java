@@ -51,7 +51,7 @@ final class Relocation {
   private static final Duration PAUSE = Duration.ofMillis(10);
 
   private final Group from;
-  private final Place source;
+  private final LocalPlace source;
   private final Place to;
   private final Shard shard;
   private final KeyRange range;
@@ -246,6 +246,10 @@ final class Relocation {
       if (lease != null && to.id() != 0) { // the first group has all leases that exist
         leases.add(LeaseCopies.copyOf(lease));
       }
+    }
+    if (!leases.isEmpty()) {
+      List<Long> ids = leases.stream().map(Arrival.LeaseCopy::id).distinct().toList();
+      var _ = submit(LocalPlace.first(source.groups()), new ShardStep.Lend(to.id(), ids), mayGoOn);
     }
     var _ =
         submit(

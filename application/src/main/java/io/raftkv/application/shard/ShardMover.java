@@ -201,10 +201,7 @@ public final class ShardMover {
 
   /** Returns the ranges in which the group has keys that it does not need. */
   private List<KeyRange> strays(long id, StateMachine state) {
-    KeyRanges others = KeyRanges.ALL;
-    for (KeyRange held : state.territory().held().parts()) {
-      others = others.without(held);
-    }
+    KeyRanges others = state.territory().held().complement();
     for (Shard shard : shards()) {
       if (shard.occupies(id) || (shard.source() == id && age(shard) < settling.toMillis())) {
         others = others.without(shard.range());

@@ -9,11 +9,9 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.state.Lease;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -33,13 +31,6 @@ final class ShardedLeases implements Leases {
 
   private Leases first() {
     return groups.first().store().forCaller(caller).leases().within(visible);
-  }
-
-  private List<Place> others() {
-    return Part.live(groups).stream()
-        .filter(shard -> shard.attempt() > 0)
-        .map(shard -> Part.own(shard, groups))
-        .toList();
   }
 
   @Override
@@ -72,6 +63,7 @@ final class ShardedLeases implements Leases {
   }
 
   private CompletableFuture<LeaseReply<Ended>> revoke(long id, @Nullable Lease lease) {
+    List<Place> holders = new LeaseCopies(groups).holders(id);
     return hasOnly(id, caller.rights().writable())
         .thenCompose(
             reply ->
@@ -87,8 +79,7 @@ final class ShardedLeases implements Leases {
         .thenCompose(
             reply ->
                 lease != null && reply instanceof LeaseReply.Done<Ended>(Ended ended)
-                    ? new LeaseCopies(groups)
-                        .end(lease)
+                    ? LeaseCopies.end(lease, holders)
                         .thenApply(
                             keys ->
                                 new LeaseReply.Done<>(
@@ -112,7 +103,7 @@ final class ShardedLeases implements Leases {
     return keysAtMost == 0
         ? shown
         : shown.thenCombine(
-            leased(id, visible, keysAtMost + 1),
+            shown.thenCompose(_ -> leased(id, visible, keysAtMost + 1)),
             (reply, others) -> {
               if (!(reply instanceof LeaseReply.Done<Shown>(Shown here))) {
                 return reply;
@@ -124,18 +115,19 @@ final class ShardedLeases implements Leases {
   }
 
   private static Shown withOthers(Shown shown, List<Key> others, int keysAtMost) {
-    List<Key> keys = new ArrayList<>(shown.keys());
-    keys.addAll(others);
-    keys.sort(null);
+    List<Key> keys =
+        Stream.concat(shown.keys().stream(), others.stream()).distinct().sorted().toList();
     boolean hasMore = shown.hasMoreKeys() || keys.size() > keysAtMost;
     return new Shown(shown.lease(), keys.subList(0, Math.min(keys.size(), keysAtMost)), hasMore);
   }
 
-  /** Returns keys of the lease in all shards. */
+  /**
+   * Returns keys of the lease in all shards. This node must have caught up with the first group.
+   */
   private CompletableFuture<VisitReply.Keys> leased(long id, KeyRanges within, int keysAtMost) {
     CompletableFuture<VisitReply.Keys> all =
         CompletableFuture.completedFuture(new VisitReply.Keys(List.of(), null));
-    for (Place place : others()) {
+    for (Place place : new LeaseCopies(groups).holders(id)) {
       all =
           all.thenCombine(
               place.leased(id, within, keysAtMost),
@@ -159,15 +151,12 @@ final class ShardedLeases implements Leases {
 
   @Override
   public CompletableFuture<LeaseReply<Boolean>> hasOnly(long id, KeyRanges keys) {
-    KeyRanges outside = KeyRanges.ALL;
-    for (KeyRange range : keys.parts()) {
-      outside = outside.without(range);
-    }
+    KeyRanges outside = keys.complement();
     CompletableFuture<LeaseReply<Boolean>> here = first().hasOnly(id, keys);
     return outside.isEmpty()
         ? here
         : here.thenCombine(
-            leased(id, outside, 1),
+            here.thenCompose(_ -> leased(id, outside, 1)),
             (reply, others) -> {
               if (others.refusal() != null) {
                 return new LeaseReply.Failed<>(new WriteReply.Refused(others.refusal()));

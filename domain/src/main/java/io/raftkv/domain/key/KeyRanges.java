@@ -206,4 +206,13 @@ public record KeyRanges(List<KeyRange> parts) {
   public String toString() {
     return isAll() ? "KeyRanges[all]" : "KeyRanges[" + parts.size() + " parts]";
   }
+
+  /** Returns the set of all other keys. */
+  public KeyRanges complement() {
+    KeyRanges others = ALL;
+    for (KeyRange part : parts) {
+      others = others.without(part);
+    }
+    return others;
+  }
 }

@@ -11,6 +11,7 @@ public sealed interface ShardEntry
         ShardEntry.Together,
         ShardEntry.Handover,
         ShardEntry.ClaimGate,
+        ShardEntry.Loan,
         Shard,
         Claim {
   /**
@@ -69,4 +70,7 @@ public sealed interface ShardEntry
    * @param pausedUntilMillis the replicated time before which the group grants no more
    */
   record ClaimGate(long granted, long pausedUntilMillis) implements ShardEntry {}
+
+  /** The first group's note that a shard may have a copy of a lease. */
+  record Loan(long lease, long shard) implements ShardEntry {}
 }

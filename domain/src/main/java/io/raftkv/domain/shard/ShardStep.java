@@ -115,6 +115,14 @@ public sealed interface ShardStep {
    */
   record CopyLease(Arrival.LeaseCopy lease) implements ShardStep {}
 
+  /** Notes in the first group that a shard gets copies of these leases. */
+  record Lend(long shard, List<Long> leases) implements ShardStep {
+    /** Copies the list. */
+    public Lend {
+      leases = List.copyOf(leases);
+    }
+  }
+
   /** Ends copies of leases that have ended in the first group, and removes their keys. */
   record EndCopies(List<Arrival.LeaseCopy> leases) implements ShardStep {
     /** Copies the list. */
@@ -149,6 +157,7 @@ public sealed interface ShardStep {
         yield sum;
       }
       case AdoptDirectory directory -> 64 + 512 * directory.entries().size();
+      case Lend lend -> 64 + 8 * lend.leases().size();
       case EndCopies end -> 64 + 16 * end.leases().size();
       case Advance _, Merge _, Remove _, CopyLease _ -> 64;
     };

@@ -34,6 +34,7 @@ public final class KeySpace {
   private final Supplier<Retention> limits;
   private final Set<StateImage> images = ConcurrentHashMap.newKeySet();
   private long historyBytes;
+  private volatile long publishedHistoryBytes;
   private int supersededSinceCompaction;
   private int longestKeyBytes; // of all keys so far; apply thread only
   private long compactedTo; // by a command; apply thread only
@@ -148,9 +149,15 @@ public final class KeySpace {
    * Makes all images void, because keys are about to come or go that no revision tells apart. Apply
    * thread only.
    */
-  void spoilImages() {
-    images.forEach(StateImage::spoil);
-    images.clear();
+  void spoilImages(Key key, VersionedValue next) {
+    images.removeIf(image -> image.spoil(key, next));
+  }
+
+  /**
+   * Returns the memory of the older versions as of the last entry, in bytes. Any thread may ask.
+   */
+  public long historyBytes() {
+    return publishedHistoryBytes;
   }
 
   /** Raises the floor. Older versions may stay in memory, but reads of them are refused. */
@@ -172,6 +179,7 @@ public final class KeySpace {
   void compact(long publishedRevision) {
     int versionsAtMost = DROPPED_PER_SUPERSEDED * (1 + supersededSinceCompaction);
     supersededSinceCompaction = 0;
+    publishedHistoryBytes = historyBytes;
     Retention retention = limits.get();
     if (historyBytes > retention.imageBytes()) {
       images.clear(); // holds() tells the images

@@ -53,7 +53,7 @@ final class KeyTransfer {
   }
 
   private void replace(Key key, VersionedValue next) {
-    keySpace.spoilImages(); // since no revision tells the two versions apart
+    keySpace.spoilImages(key, next); // since no revision tells the two versions apart
     keySpace.add(key, next);
     listener.changed(key, next);
   }

@@ -78,8 +78,8 @@ final class KeyWriter {
     return history;
   }
 
-  Claims claims() {
-    return territory.claims();
+  Territory territory() {
+    return territory;
   }
 
   KeyCounter counter() {
@@ -272,7 +272,7 @@ final class KeyWriter {
       if (current != null
           && current.modRevision() == lapsed.revision()
           && territory.holds(lapsed.key())
-          && !claims().block(KeyRange.of(lapsed.key()))) {
+          && !territory.claims().block(KeyRange.of(lapsed.key()))) {
         if (expired == 0) {
           revision++;
         }

@@ -105,7 +105,7 @@ final class LeaseWriter {
   }
 
   private boolean isClaimed(Lease lease) {
-    return keys.claims().blockAny(leases.keys(lease.id()));
+    return keys.territory().claims().blockAny(leases.keys(lease.id()));
   }
 
   /** Ends the leases. A lease stays while a transaction relies on one of its keys. */
@@ -115,6 +115,7 @@ final class LeaseWriter {
     int removed = keys.removeKeysOf(ended, kind);
     for (Lease lease : ended) {
       hash.remove(lease);
+      keys.territory().loans().end(lease.id());
       count--;
       listener.leaseEnded(lease);
     }

@@ -48,6 +48,7 @@ final class ShardDigest {
       case ShardEntry.Handover(KeyRange range, long source, long attempt, long at) ->
           head(5, source, attempt, at).ranges(List.of(range));
       case ShardEntry.ClaimGate(long granted, long until) -> head(6, granted, until);
+      case ShardEntry.Loan(long lease, long shard) -> head(8, lease, shard);
       case Claim(UUID id, long home, KeyRanges keys, List<Claim.Share> owed) -> {
         head(7, id.getMostSignificantBits(), id.getLeastSignificantBits(), home)
             .ranges(keys.parts());

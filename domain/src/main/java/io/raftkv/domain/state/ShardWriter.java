@@ -6,6 +6,7 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Arrival;
+import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +44,12 @@ final class ShardWriter {
         }
         leases.adopt(lease);
         yield done(keys.revision());
+      }
+      case ShardStep.Lend(long shard, List<Long> ids) -> {
+        ids.stream()
+            .filter(id -> keys.leases().get(id) != null)
+            .forEach(id -> territory.loans().add(new ShardEntry.Loan(id, shard)));
+        yield done(shard);
       }
       case ShardStep.EndCopies(List<Arrival.LeaseCopy> copies) -> leases.endCopies(copies);
       case ShardStep.AdoptDirectory _ ->

@@ -84,10 +84,6 @@ public final class StateImage implements StateSource, HeldKeys {
     return spoiled;
   }
 
-  void spoil() {
-    spoiled = true;
-  }
-
   /** Returns whether the image is void because keys moved to this group or from it. */
   public boolean isSpoiled() {
     return spoiled;

@@ -24,6 +24,7 @@ public final class Territory {
   private volatile KeyRanges held = KeyRanges.ALL;
   private volatile ShardMap map = ShardMap.EMPTY;
   private final Claims claims;
+  private final Loans loans;
   private final MoveJournal journal = new MoveJournal();
   private volatile long attempt;
   private long lastId;
@@ -31,6 +32,7 @@ public final class Territory {
   Territory(StateHash hash) {
     this.hash = hash;
     this.claims = new Claims(hash);
+    this.loans = new Loans(hash);
   }
 
   /** Returns the keys that the group serves. */
@@ -56,6 +58,11 @@ public final class Territory {
   /** Returns the claims of transactions over several shards. */
   public Claims claims() {
     return claims;
+  }
+
+  /** Returns which shards have copies of the leases. */
+  public Loans loans() {
+    return loans;
   }
 
   /** Returns whether the group serves all keys, as a store that never had a shard. */
@@ -105,6 +112,7 @@ public final class Territory {
     }
     entries.addAll(entries(map));
     entries.addAll(claims.entries());
+    entries.addAll(loans.entries());
     return entries;
   }
 
@@ -143,6 +151,7 @@ public final class Territory {
       case ShardEntry.Handover move ->
           map = new ShardMap(map.all(), map.together(), plus(map.handovers(), move));
       case ShardEntry.ClaimGate gate -> claims.replace(gate);
+      case ShardEntry.Loan loan -> loans.add(loan);
       case Claim claim -> {
         check(claims.find(claim.id()) == null);
         claims.add(claim);

@@ -32,6 +32,7 @@ final class ShardCodec {
   private static final byte MERGE = 13;
   private static final byte KEEP_TOGETHER = 14;
   private static final byte LET_SPLIT = 15;
+  private static final byte LEND = 16;
 
   private static final int CONTENT_BYTES = 4 + 5 * Long.BYTES;
 
@@ -65,6 +66,7 @@ final class ShardCodec {
             }
             yield size;
           }
+          case ShardStep.Lend lend -> 12 + 8 * lend.leases().size();
           case ShardStep.CopyLease _ -> 16;
           case ShardStep.EndCopies end -> 4 + 16 * end.leases().size();
         };
@@ -111,6 +113,10 @@ final class ShardCodec {
       case ShardStep.AdoptDirectory(List<DirectoryEntry> entries) -> {
         out.put(ADOPT_DIRECTORY).putInt(entries.size());
         entries.forEach(entry -> DirectoryCodec.encode(entry, out));
+      }
+      case ShardStep.Lend(long shard, var leases) -> {
+        out.put(LEND).putLong(shard).putInt(leases.size());
+        leases.forEach(out::putLong);
       }
       case ShardStep.CopyLease(var lease) -> encode(lease, out.put(COPY_LEASE));
       case ShardStep.EndCopies(var leases) -> {
@@ -182,6 +188,7 @@ final class ShardCodec {
         yield new ShardStep.Discard(attempt, RangeCodec.decode(in), keysAtMost);
       }
       case ADOPT_DIRECTORY -> new ShardStep.AdoptDirectory(list(in, DirectoryCodec::decode));
+      case LEND -> new ShardStep.Lend(in.getLong(), list(in, ByteBuffer::getLong));
       case COPY_LEASE -> new ShardStep.CopyLease(lease(in));
       case END_COPIES -> new ShardStep.EndCopies(list(in, ShardCodec::lease));
       default -> throw new IllegalArgumentException("unknown step of a shard " + tag);

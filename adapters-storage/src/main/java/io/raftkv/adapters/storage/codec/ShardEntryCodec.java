@@ -19,6 +19,7 @@ public final class ShardEntryCodec {
   private static final byte HANDOVER = 6;
   private static final byte CLAIM_GATE = 7;
   private static final byte CLAIM = 8;
+  private static final byte LOAN = 9;
 
   private ShardEntryCodec() {}
 
@@ -30,7 +31,7 @@ public final class ShardEntryCodec {
           case ShardEntry.LastId _ -> 8;
           case ShardEntry.Together keys -> 8 + RangeCodec.size(keys.range());
           case ShardEntry.Handover move -> 24 + RangeCodec.size(move.range());
-          case ShardEntry.ClaimGate _ -> 16;
+          case ShardEntry.ClaimGate _, ShardEntry.Loan _ -> 16;
           case Claim claim -> ClaimCodec.size(claim);
           case Shard shard -> 34 + RangeCodec.size(shard.range()) + size(shard.replicas());
         };
@@ -59,6 +60,7 @@ public final class ShardEntryCodec {
       case ShardEntry.ClaimGate(long granted, long until) ->
           out.put(CLAIM_GATE).putLong(granted).putLong(until);
       case Claim claim -> ClaimCodec.encode(claim, out.put(CLAIM));
+      case ShardEntry.Loan(long lease, long shard) -> out.put(LOAN).putLong(lease).putLong(shard);
     }
   }
 
@@ -95,6 +97,7 @@ public final class ShardEntryCodec {
       case HANDOVER ->
           new ShardEntry.Handover(RangeCodec.decode(in), in.getLong(), in.getLong(), in.getLong());
       case CLAIM_GATE -> new ShardEntry.ClaimGate(in.getLong(), in.getLong());
+      case LOAN -> new ShardEntry.Loan(in.getLong(), in.getLong());
       case CLAIM -> ClaimCodec.claim(in);
       default -> throw new IllegalArgumentException("unknown entry about shards " + tag);
     };

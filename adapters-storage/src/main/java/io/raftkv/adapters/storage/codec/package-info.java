@@ -60,7 +60,7 @@
  *           | 10 count:u32 (leaseId:u64 timeToLiveMillis:u64)* (end copies)
  *           | 11 shardId:u64 replicas (place) | 12 range replicas (add automatically)
  *           | 13 shardId:u64 into:u64 (merge) | 14 range quotaBytes:u64 (keep together)
- *           | 15 range (let split)
+ *           | 15 range (let split) | 16 shardId:u64 count:u32 leaseId:u64* (lend)
  * claimStep := 1 id home:u64 count:u32 range* (take)       the command's tag is 25
  *           | 2 id edits shares (0 | 1 client:text sequence:u64 outcome) (commit)
  *           | 3 id edits (settle) | 4 id (forget) | 5 millis:u64 (pause)
@@ -110,7 +110,7 @@
  *           | 5 range quotaBytes:u64 (kept together)
  *           | 6 range source:u64 attempt:u64 atMillis:i64 (a recent move)
  *           | 7 granted:u64 pausedUntilMillis:i64 (the gate of claims)
- *           | 8 id home:u64 count:u32 range* shares (a claim)
+ *           | 8 id home:u64 count:u32 range* shares (a claim) | 9 leaseId:u64 shardId:u64 (a loan)
  * namedRole := name:text count:u16 permission*
  * permission := 1 read range | 2 write range | 3 both range
  * user     := id name:text passwordHash:text role scope flags:u8 (1 disabled, 2 loopback only)

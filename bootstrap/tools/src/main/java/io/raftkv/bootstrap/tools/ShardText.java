@@ -26,6 +26,7 @@ final class ShardText {
       case ShardStep.Hold _ -> "hold";
       case ShardStep.Discard _ -> "discard";
       case ShardStep.AdoptDirectory _ -> "adopt_directory";
+      case ShardStep.Lend _ -> "lend";
       case ShardStep.CopyLease _ -> "copy_lease";
       case ShardStep.EndCopies _ -> "end_copies";
     };
@@ -66,6 +67,7 @@ final class ShardText {
       case ShardStep.Hold hold -> TextRecords.range(hold.range()) + " revision=" + hold.revision();
       case ShardStep.Discard discard -> TextRecords.range(discard.range());
       case ShardStep.AdoptDirectory(var entries) -> "entries=" + entries.size();
+      case ShardStep.Lend(long shard, var leases) -> "shard=" + shard + " leases=" + leases.size();
       case ShardStep.CopyLease(var lease) -> "lease=" + HexFormat.of().toHexDigits(lease.id());
       case ShardStep.EndCopies(var leases) -> "leases=" + leases.size();
     };

@@ -1,0 +1,91 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.PageQuery;
+import io.raftkv.application.api.PageReply;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.VisitReply;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.state.KeyEntry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** One page from a shard on other nodes, fetched in pieces that fit a message, at one revision. */
+final class DistantScan {
+  private static final int PIECE_KEYS = 10_000;
+  private static final long PIECE_BYTES = 8L << 20;
+
+  /** The most memory for a page. Its values are copies, unlike those of this node's own shards. */
+  private static final long PAGE_BYTES_MAX = Runtime.getRuntime().maxMemory() / 8;
+
+  private final StoreCall.Scan call;
+  private final PageQuery query;
+  private final Function<StoreCall.Read, CompletableFuture<VisitReply>> ask;
+  private final List<KeyEntry> entries = new ArrayList<>();
+  private long valueBytes;
+  private long keyBytes;
+  private long total;
+
+  DistantScan(StoreCall.Scan call, Function<StoreCall.Read, CompletableFuture<VisitReply>> ask) {
+    this.call = call;
+    this.query = call.query();
+    this.ask = ask;
+  }
+
+  CompletableFuture<VisitReply> run() {
+    return fetch(query.ranges(), query.revision());
+  }
+
+  private CompletableFuture<VisitReply> fetch(List<KeyRange> ranges, long revision) {
+    int keys = query.limit() - entries.size();
+    long room = query.valueBytes() - valueBytes;
+    PageQuery piece =
+        new PageQuery(
+            ranges,
+            revision,
+            query.reverse(),
+            Math.min(keys, PIECE_KEYS),
+            Math.min(room, PIECE_BYTES),
+            query.consistency(),
+            query.counts() && entries.isEmpty());
+    return ask.apply(new StoreCall.Scan(piece))
+        .thenCompose(
+            reply ->
+                reply instanceof VisitReply.Listed(PageReply.Page page, long directory)
+                    ? add(
+                        page, directory, room <= PIECE_BYTES && page.entries().size() < PIECE_KEYS)
+                    : CompletableFuture.completedFuture(reply));
+  }
+
+  private CompletableFuture<VisitReply> add(
+      PageReply.Page piece, long directory, boolean hasNoRoom) {
+    total += piece.total();
+    for (KeyEntry entry : piece.entries()) {
+      entries.add(entry);
+      keyBytes += entry.key().size();
+      valueBytes += entry.versioned().value().size();
+    }
+    boolean goesOn =
+        piece.hasMore()
+            && !hasNoRoom
+            && entries.size() < query.limit()
+            && valueBytes < query.valueBytes();
+    if (goesOn && keyBytes + valueBytes < PAGE_BYTES_MAX) {
+      return fetch(query.rangesAfter(entries.getLast().key()), piece.storeRevision());
+    }
+    // A caller who sets no limit would take a part for the whole.
+    return CompletableFuture.completedFuture(
+        goesOn && query.limit() == Integer.MAX_VALUE
+            ? call.refused(Refusal.TOO_LARGE)
+            : new VisitReply.Listed(
+                new PageReply.Page(
+                    entries,
+                    piece.hasMore(),
+                    piece.storeRevision(),
+                    total,
+                    piece.currentRevision()),
+                directory));
+  }
+}
