@@ -38,6 +38,7 @@ final class Membership {
   private static final Duration PREPARE_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
+  private final String group;
   private final Identity identity;
   private final CurrentReplica current;
   private final PeerCalls peers;
@@ -46,11 +47,13 @@ final class Membership {
   private final ReentrantLock changing = new ReentrantLock();
 
   Membership(
+      String group,
       Identity identity,
       CurrentReplica current,
       PeerCalls peers,
       Reports reports,
       PeerExchange exchange) {
+    this.group = group;
     this.identity = identity;
     this.current = current;
     this.peers = peers;
@@ -176,7 +179,8 @@ final class Membership {
     next.put(nodeId, address);
     ChangeReply reply = change(replica, members, next, nodeId);
     if (reply instanceof ChangeReply.Done) {
-      LOG.info("{} at {} is now a member", nodeId, address);
+      LOG.info(
+          "{} at {} is now a member{}", nodeId, address, group.isEmpty() ? "" : " of " + group);
     }
     return reply;
   }
@@ -268,7 +272,7 @@ final class Membership {
     }
     ChangeReply reply = takeOutMember(replica, members, nodeId, reachable(members));
     if (reply instanceof ChangeReply.Done) {
-      LOG.info("{} was removed from the cluster", nodeId);
+      LOG.info("{} was removed from {}", nodeId, group.isEmpty() ? "the cluster" : group);
       tellToLeave(nodeId, members.address(nodeId));
     }
     return reply;

@@ -284,6 +284,7 @@ final class PeerExchange {
         report.joined()
             && info != null
             && info.leaderReady()
+            && !Dismissal.isNewer(report, info)
             && info.members().previous().isEmpty()
             && info.commitIndex() >= info.members().index()
             && !info.members().contains(report.nodeId())

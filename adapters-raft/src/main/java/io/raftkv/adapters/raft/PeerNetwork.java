@@ -1,7 +1,10 @@
 package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.link.PeerThreads;
+import io.raftkv.adapters.raft.member.Identity;
+import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.peer.ClientAddresses;
+import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.peer.PeerConnections;
 import io.raftkv.adapters.raft.peer.PeerEndpoint;
 import io.raftkv.adapters.raft.peer.PeerGroups;
@@ -23,11 +26,13 @@ public final class PeerNetwork implements AutoCloseable {
 
   private final NetworkOptions options;
   private final PeerThreads threads = new PeerThreads();
+  private final RaftThreads shardThreads = new RaftThreads();
   private final PeerGroups groups = new PeerGroups();
   private final PeerConnections connections;
   private final PeerEndpoint endpoint;
   private final Visits visits;
   private final Supplier<@Nullable NodeCondition> condition;
+  private volatile @Nullable Identity first;
   private volatile ClientAddresses clients = ClientAddresses.NONE;
 
   /**
@@ -85,6 +90,30 @@ public final class PeerNetwork implements AutoCloseable {
     return connections;
   }
 
+  RaftThreads threadsOf(RaftOptions group) {
+    return group.isFirst() ? new RaftThreads() : shardThreads.share();
+  }
+
+  /** Creates this node's identity in a group. */
+  Identity identityIn(RaftOptions group, int format) {
+    Identity identity =
+        new Identity(
+            options.nodeId(),
+            options.address(),
+            new Release(options.version(), format),
+            group.memberFile(),
+            group.isFirst() ? null : first);
+    if (group.isFirst()) {
+      first = identity;
+    }
+    return identity;
+  }
+
+  /** Returns a way to find out whether a group goes on without this node. */
+  public Dismissal dismissalFrom(String group) {
+    return new Dismissal(options, new PeerCalls(connections, group));
+  }
+
   /** Returns the way to the shards that only other nodes have. */
   public Visits visits() {
     return visits;
@@ -101,5 +130,6 @@ public final class PeerNetwork implements AutoCloseable {
     endpoint.close();
     connections.close();
     threads.close();
+    shardThreads.close();
   }
 }

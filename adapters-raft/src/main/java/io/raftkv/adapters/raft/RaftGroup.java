@@ -2,7 +2,6 @@ package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.log.VoteLimit;
 import io.raftkv.adapters.raft.member.Identity;
-import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.peer.PeerMessage.ChangeKind;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
@@ -53,13 +52,13 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final SnapshotStore snapshots;
   private final BatchCodec codec;
   private final AppliedIndex applied = new AppliedIndex();
-  private final RaftThreads threads = new RaftThreads();
+  private final RaftThreads threads;
   private final PeerCalls peers;
   private final Reports reports = new Reports();
   private final StateComparison comparison = new StateComparison();
   private final Identity identity;
   private final Joining joining;
-  private final Serving serving = new Serving();
+  private final Serving serving;
   private final CurrentReplica current = new CurrentReplica();
   private final ClockComparison clocks;
   private final OwnParticipation participation;
@@ -95,12 +94,9 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     this.snapshots = snapshots;
     this.codec = codec;
     NetworkOptions node = network.options();
-    identity =
-        new Identity(
-            node.nodeId(),
-            node.address(),
-            new Release(node.version(), codec.newestFormat()),
-            options.memberFile());
+    threads = network.threadsOf(options);
+    serving = new Serving(options.group());
+    identity = network.identityIn(options, codec.newestFormat());
     joining = new Joining(options.startMode());
     peers = new PeerCalls(network.connections(), options.group());
     SelfReport selfReport =
@@ -157,7 +153,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     leases =
         new LeaderLeases(
             identity, serving, current, peers, confirmation, options.heartbeatTimeout());
-    Membership membership = new Membership(identity, current, peers, reports, exchange);
+    Membership membership =
+        new Membership(options.group(), identity, current, peers, reports, exchange);
     events =
         new NodeEvents(
             options.group(),
@@ -305,7 +302,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     threads.every(PERIOD, this::runTasks);
     threads.everyAtDisk(PERIOD, this::runDiskTasks);
     threads.everyAtDisk(PERIOD, measurement::readLogSize);
-    for (int i = 0; i < EARLY_EXCHANGES; i++) {
+    for (int i = 0; options.isFirst() && i < EARLY_EXCHANGES; i++) {
       threads.after(EARLY_PERIOD.multipliedBy(i), exchange::askAll);
     }
   }
@@ -357,10 +354,22 @@ public final class RaftGroup implements ReplicatedLog, Replication {
       return refusal;
     }
     ReplicaInfo info = current.info();
-    if (info == null) {
+    if (info == null || (!options.isFirst() && isNewcomer(info))) {
       return Refusal.RECOVERING;
     }
     return info.leaderId() == null ? Refusal.NO_LEADER : null;
+  }
+
+  /** Returns whether this replica is still catching up to become a voter. */
+  private boolean isNewcomer(ReplicaInfo info) {
+    return wasAdmitted()
+        && (info.members().index() <= identity.incarnation().admitted()
+            || info.members().address(identity.nodeId()) == null);
+  }
+
+  /** Returns whether this node joined the group later, as every node with a new disk does. */
+  public boolean wasAdmitted() {
+    return identity.incarnation().wasAdmitted();
   }
 
   @Override

@@ -48,6 +48,10 @@ public record RaftOptions(
         16 * MIB);
   }
 
+  boolean isFirst() {
+    return group.isEmpty();
+  }
+
   /** Returns the size of a segment of the log. The open segment is also kept in memory. */
   int segmentBytes() {
     return Math.max(2 * MIB, entryBytesMax / 2);

@@ -1,10 +1,13 @@
 package io.raftkv.adapters.raft;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -14,14 +17,36 @@ import org.apache.logging.log4j.Logger;
 /**
  * The threads of a node besides those of Ratis. One runs short tasks that must not block, and one
  * runs the regular tasks that use the disk. A virtual thread runs each other task that may block.
+ * The first group has threads of its own; all shards share theirs.
  */
 final class RaftThreads implements AutoCloseable {
   private static final Logger LOG = LogManager.getLogger(RaftThreads.class);
 
-  private final ScheduledExecutorService timer = thread("raftkv-raft-timer");
-  private final ScheduledExecutorService disk = thread("raftkv-raft-disk");
+  private final ScheduledExecutorService timer;
+  private final ScheduledExecutorService disk;
+  private final boolean ownsThreads;
+  private final List<Future<?>> regular = new CopyOnWriteArrayList<>();
   private final ExecutorService workers =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("raftkv-raft-work-", 0).factory());
+
+  RaftThreads() {
+    this(thread("raftkv-raft-timer"), thread("raftkv-raft-disk"), true);
+  }
+
+  private RaftThreads(
+      ScheduledExecutorService timer, ScheduledExecutorService disk, boolean ownsThreads) {
+    this.timer = timer;
+    this.disk = disk;
+    this.ownsThreads = ownsThreads;
+  }
+
+  /**
+   * Returns the same threads for one group. Closing the result ends the group's regular tasks. Its
+   * delayed tasks still run, so that waiting requests get their refusal.
+   */
+  RaftThreads share() {
+    return new RaftThreads(timer, disk, false);
+  }
 
   private static ScheduledExecutorService thread(String name) {
     return Executors.newSingleThreadScheduledExecutor(
@@ -52,9 +77,9 @@ final class RaftThreads implements AutoCloseable {
   }
 
   private void every(Duration period, ScheduledExecutorService thread, Runnable task) {
-    var _ =
+    regular.add(
         thread.scheduleWithFixedDelay(
-            () -> guarded(task), period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+            () -> guarded(task), period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS));
   }
 
   /** Runs the task on a thread of its own, where it may block. */
@@ -101,8 +126,11 @@ final class RaftThreads implements AutoCloseable {
 
   @Override
   public void close() {
-    timer.shutdownNow();
-    disk.shutdownNow();
+    regular.forEach(task -> task.cancel(false));
+    if (ownsThreads) {
+      timer.shutdownNow();
+      disk.shutdownNow();
+    }
     workers.shutdownNow();
   }
 }

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class Serving {
   private static final Logger LOG = LogManager.getLogger(Serving.class);
 
+  private final String group;
   private volatile @Nullable Obstacle obstacle;
   private volatile boolean installing;
   private volatile boolean diskStalled;
@@ -21,6 +22,11 @@ final class Serving {
    * @param restart whether only a restart of the process helps
    */
   record Obstacle(Refusal refusal, String reason, boolean restart) {}
+
+  /** Creates the state of the group with this name, which is empty for the first group. */
+  Serving(String group) {
+    this.group = group;
+  }
 
   /** Takes the node out of service. If it already is, the first reason stays. */
   void stop(Refusal refusal, String reason) {
@@ -35,7 +41,14 @@ final class Serving {
   private synchronized void stop(Obstacle reason) {
     if (obstacle == null && !closed) { // a stop interrupts threads that use the disk
       obstacle = reason;
-      LOG.error("this node stops serving ({}): {}", code(reason.refusal()), reason.reason());
+      if (group.isEmpty()) {
+        LOG.error("this node stops serving ({}): {}", code(reason.refusal()), reason.reason());
+      } else if (reason.refusal() == Refusal.REMOVED) {
+        LOG.info("{} goes on without this node", group);
+      } else {
+        LOG.error(
+            "this node stops serving {} ({}): {}", group, code(reason.refusal()), reason.reason());
+      }
     }
   }
 

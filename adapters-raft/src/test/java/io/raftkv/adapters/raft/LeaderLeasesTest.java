@@ -52,7 +52,7 @@ final class LeaderLeasesTest {
     when(peers.call(eq("a2"), any(), any()))
         .thenReturn(CompletableFuture.failedFuture(new IOException("unknown message")));
     LeaderLeases leases =
-        new LeaderLeases(identity, new Serving(), current, peers, mock(), Duration.ofSeconds(1));
+        new LeaderLeases(identity, new Serving(""), current, peers, mock(), Duration.ofSeconds(1));
     assertEquals(
         new Answer.Refused(why),
         leases.ask(new Question(Long.MAX_VALUE, List.of(7L), List.of())).join());

@@ -8,7 +8,7 @@ import io.raftkv.application.api.Refusal;
 import org.junit.jupiter.api.Test;
 
 final class ServingTest {
-  private final Serving serving = new Serving();
+  private final Serving serving = new Serving("");
 
   @Test
   void failedLogStopsTheService() {

@@ -37,6 +37,7 @@ public final class DistantGroups {
           Refusal.DIVERGED,
           Refusal.OUTDATED,
           Refusal.LOG_FAILED,
+          Refusal.LOG_STALLED,
           Refusal.SHUTTING_DOWN);
 
   private final ShardGroups groups;

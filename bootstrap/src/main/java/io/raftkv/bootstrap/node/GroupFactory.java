@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.node;
 
 import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.adapters.raft.Dismissal;
 import io.raftkv.adapters.raft.NetworkOptions;
 import io.raftkv.adapters.raft.PeerNetwork;
 import io.raftkv.adapters.raft.PeerTls;
@@ -33,7 +34,6 @@ import io.raftkv.bootstrap.metrics.RaftMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.metrics.WatchMeters;
 import io.raftkv.bootstrap.tls.NodeTls;
-import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.View;
 import jakarta.inject.Inject;
@@ -42,11 +42,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
@@ -69,9 +66,6 @@ final class GroupFactory implements AutoCloseable {
    * Each shard has buffers for its largest entry, so that must be small.
    */
   private static final long SHARD_BATCH_BYTES = 512 << 10;
-
-  /** The folder of all shards, in that of the data and in that of the Raft log. */
-  private static final String SHARDS = "shards";
 
   private final Configuration configuration;
   private final HeapShares heap;
@@ -140,36 +134,30 @@ final class GroupFactory implements AutoCloseable {
   /**
    * Creates the group of a shard, which shares the memory of the first one.
    *
-   * @param isNew whether the group has not begun anywhere, so that its first members create it
+   * @param founders the first members if this node creates the group with them; else empty
    */
-  Group create(Shard shard, boolean isNew) {
+  Group create(long shard, Map<String, String> founders) {
     return new Group(
         options(Math.min(configuration.value(WalSettings.BATCH_BYTES), SHARD_BATCH_BYTES)),
-        _ -> raft(shard, isNew),
+        _ -> raft(shard, founders),
         new NoPointReadCache(),
         clock,
         watching,
         new WatchMeters(registry));
   }
 
-  private Replication raft(Shard shard, boolean isNew) {
-    Path data = folderOf(shard.id());
-    String own = shard.replicas().get(configuration.value(Settings.NODE_ID));
-    boolean founds = isNew && configuration.value(Settings.RAFT_ADDR).toString().equals(own);
+  private Replication raft(long shard, Map<String, String> founders) {
+    Path data = folders().data(shard);
+    String own = founders.get(configuration.value(Settings.NODE_ID));
     StartMode startMode =
-        founds ? new StartMode.CreateTogether(shard.replicas()) : new StartMode.Join();
+        configuration.value(Settings.RAFT_ADDR).toString().equals(own)
+            ? new StartMode.CreateTogether(founders)
+            : new StartMode.Join();
     if (MemberSnapshots.isRecovered(data)) {
       startMode = new StartMode.CreateAlone(); // raftkv recover gave up the other members
     }
     return new RaftGroup(
-        raftOptions(
-            "shard-" + shard.id(),
-            raftFolderOf(shard.id()),
-            data,
-            startMode,
-            Math.toIntExact(
-                Math.max(SHARD_BATCH_BYTES, configuration.value(Settings.MAX_REQUEST_SIZE))
-                    + SHARD_BATCH_BYTES)),
+        raftOptions(nameOf(shard), folders().log(shard), data, startMode, shardEntryBytes()),
         network(),
         new MemberSnapshots(data, configuration.value(Settings.SNAPSHOT_EVERY), log),
         new StorageBatchCodec(),
@@ -177,28 +165,31 @@ final class GroupFactory implements AutoCloseable {
         clock);
   }
 
-  /** Returns the shards of which this node has files. */
-  Set<Long> foldersOfShards() {
-    Set<Long> ids = new TreeSet<>();
-    for (Path folder : List.of(folderOf(0).getParent(), raftFolderOf(0).getParent())) {
-      String[] names = folder.toFile().list();
-      for (String name : names == null ? new String[0] : names) {
-        if (name.matches("[1-9][0-9]{0,17}")) {
-          ids.add(Long.valueOf(name));
-        }
-      }
-    }
-    return ids;
+  private static String nameOf(long shard) {
+    return "shard-" + shard;
   }
 
-  /** Returns the folder of a shard's snapshots. */
-  Path folderOf(long shard) {
-    return configuration.value(Settings.DATA_DIR).resolve(SHARDS).resolve(Long.toString(shard));
+  private int shardEntryBytes() {
+    return Math.toIntExact(
+        Math.max(SHARD_BATCH_BYTES, configuration.value(Settings.MAX_REQUEST_SIZE))
+            + SHARD_BATCH_BYTES);
   }
 
-  /** Returns the folder of a shard's log. */
-  Path raftFolderOf(long shard) {
-    return configuration.raftFolder().resolve(SHARDS).resolve(Long.toString(shard));
+  /**
+   * Returns how many replicas of shards fit into this process. Each has a buffer outside the heap,
+   * and the JVM allows as much memory there as in the heap.
+   */
+  long shardsMax() {
+    return Runtime.getRuntime().maxMemory() / 2 / shardEntryBytes();
+  }
+
+  /** Returns a way to find out whether the shard goes on without this node. */
+  Dismissal dismissalFrom(long shard) {
+    return network().dismissalFrom(nameOf(shard));
+  }
+
+  ShardFolders folders() {
+    return new ShardFolders(configuration.value(Settings.DATA_DIR), configuration.raftFolder());
   }
 
   /** Returns the thread that tells the watchers of all groups. */

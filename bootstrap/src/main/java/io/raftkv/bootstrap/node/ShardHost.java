@@ -1,9 +1,8 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.adapters.raft.RaftGroup;
 import io.raftkv.adapters.raft.Visits;
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.port.LogStart;
 import io.raftkv.application.shard.DistantGroups;
 import io.raftkv.application.shard.HostedWatches;
 import io.raftkv.application.shard.Reception;
@@ -11,49 +10,59 @@ import io.raftkv.application.shard.ShardGroups;
 import io.raftkv.application.visit.Neighbours;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.state.Retention;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of this node: the first one, and one for each shard in its table. One thread calls
+ * The groups of this node: the first one, and one for each shard that it holds. One thread calls
  * {@link #look}; any thread may call the other methods.
  */
 @Singleton
 final class ShardHost implements ShardGroups {
   private static final Logger LOG = LogManager.getLogger(ShardHost.class);
 
-  /** The time after a failure until the next attempt to open a shard. */
-  private static final Duration AGAIN = Duration.ofSeconds(10);
+  /** The number of shards that are opened or removed at the same time. */
+  private static final int SLOW_THREADS = 4;
 
   private final Group first;
   private final GroupFactory factory;
   private final DistantGroups distant;
   private final String nodeId;
-  private final Map<Long, Group> shards = new ConcurrentHashMap<>();
-  private final Map<Long, Long> failedNanos = new HashMap<>(); // the last attempts to open shards
+  private final Map<Long, HostedShard> shards = new ConcurrentHashMap<>();
+  private final ExecutorService slow =
+      Executors.newFixedThreadPool(
+          SLOW_THREADS, Thread.ofPlatform().name("raftkv-replicas").daemon().factory());
+
+  /** The shards in which this node may have voted with files that it no longer has. */
+  private final Set<Long> touched = ConcurrentHashMap.newKeySet();
+
   private final ScheduledExecutorService waiting =
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().name("raftkv-waiting").daemon().unstarted(task));
-  private boolean isTidy; // whether the folders of shards that ended meanwhile are gone
+  private volatile boolean hasResumed;
+  private volatile boolean knowsTable;
+  private boolean wasFull;
   private boolean stopped; // guarded by this
 
   @Inject
@@ -75,7 +84,9 @@ final class ShardHost implements ShardGroups {
 
   @Override
   public @Nullable Group of(long shardId) {
-    return shards.get(shardId);
+    HostedShard shard = shards.get(shardId);
+    // Until the first group has caught up, its leases, users and table must not act on a shard.
+    return shard == null || !knowsTable ? null : shard.group();
   }
 
   @Override
@@ -90,7 +101,7 @@ final class ShardHost implements ShardGroups {
 
   /** Returns the groups of all shards that this node has opened. */
   List<Group> shards() {
-    return List.copyOf(shards.values());
+    return shards.values().stream().map(HostedShard::group).filter(Objects::nonNull).toList();
   }
 
   /** Returns whether this node is to have the shard. */
@@ -99,154 +110,127 @@ final class ShardHost implements ShardGroups {
   }
 
   /**
-   * Returns why this node cannot serve all shards that it has, in words for people; null if it can.
-   * A node that has just started opens them one after the other.
+   * Returns why a node that has just started is not ready, in words for people; null if it is. A
+   * rolling restart must not go on before the replicas on disk have caught up. Later, no shard
+   * counts: other nodes answer for a replica that cannot.
    */
   @Nullable String obstacle() {
-    for (Shard shard : first.stateMachine().territory().shards()) {
-      if (shard.stage() == Shard.Stage.FILLING || !shard.isLive() || !isWanted(shard)) {
-        continue; // other groups or other nodes serve the keys
-      }
-      Group group = shards.get(shard.id());
-      if (group == null || !group.store().isOpen()) {
+    noteTable();
+    for (Shard shard : map().live()) {
+      HostedShard hosted = shards.get(shard.id());
+      if (hasResumed ? hosted != null && hosted.isStarting() : isWanted(shard)) {
         return "shard " + shard.id() + " is starting; wait";
-      }
-      Refusal obstacle = group.replication().log().obstacle();
-      if (obstacle != null) {
-        return "shard "
-            + shard.id()
-            + (obstacle == Refusal.NO_LEADER
-                ? " has no leader"
-                : " takes no writes; the server's log says why");
       }
     }
     return null;
   }
 
+  /** Notes the moment at which the table has caught up. */
+  private void noteTable() {
+    if (!knowsTable && first.readGate().hasCaughtUp()) {
+      if (first.replication() instanceof RaftGroup raft && raft.wasAdmitted()) {
+        map().all().forEach(shard -> touched.add(shard.id())); // the disk may be a new one
+      }
+      knowsTable = true;
+    }
+  }
+
   /** Returns whether a shard can only go on after a restart of the process. */
   boolean needsRestart() {
-    return shards.values().stream()
-        .anyMatch(group -> group.replication().participation().needsRestart());
+    return shards().stream().anyMatch(group -> group.replication().participation().needsRestart());
   }
 
   /** Opens the groups of new shards, removes those that are gone, and shares the memory. Blocks. */
-  void look() {
-    List<Shard> table = first.stateMachine().territory().shards();
-    if (first.readGate().hasCaughtUp() && !isTidy) {
-      factory.foldersOfShards().stream().filter(id -> !has(table, id)).forEach(this::delete);
-      isTidy = true;
-    }
-    if (table.isEmpty() && shards.isEmpty()) {
+  synchronized void look() {
+    if (stopped) {
       return;
     }
-    for (Shard shard : table) {
-      Long failed = failedNanos.get(shard.id());
-      boolean isDue = failed == null || System.nanoTime() - failed > AGAIN.toNanos();
-      if (!shards.containsKey(shard.id())
-          && isDue
-          && first.readGate().hasCaughtUp()
-          && (isWanted(shard) || factory.foldersOfShards().contains(shard.id()))) {
-        open(shard); // even if it is to leave: until then, the others count on this node
-      }
+    if (!hasResumed) {
+      resume();
+    }
+    noteTable();
+    if (!knowsTable) {
+      return; // an older table lacks shards whose files are needed
+    }
+    ShardMap table = map();
+    if (table.all().isEmpty() && shards.isEmpty()) {
+      return;
     }
     shards.forEach(
-        (id, group) -> {
-          if (!has(table, id) || group.replication().log().obstacle() == Refusal.REMOVED) {
-            remove(id);
+        (id, shard) -> {
+          if (shard.isGone()) {
+            touched.add(id);
+            shards.remove(id);
           }
         });
-    shareMemory();
+    touched.removeIf(id -> map().find(id) == null);
+    hostWanted(table);
+    shards.forEach((id, shard) -> shard.look(table.find(id), !touched.contains(id)));
+    shareMemory(table);
   }
 
-  private static boolean has(List<Shard> table, long id) {
-    return table.stream().anyMatch(shard -> shard.id() == id);
-  }
-
-  private void open(Shard shard) {
-    // Nothing can be missing of a group that has never had an entry.
-    boolean isNew = shard.stage() == Shard.Stage.FILLING && shard.attempt() == 0;
-    Group group = factory.create(shard, isNew);
-    String trouble = null;
+  private void resume() {
     try {
-      if (group.start() instanceof LogStart.Refused(String reason)) {
-        trouble = reason;
-      }
-    } catch (IOException | RuntimeException e) {
-      trouble = e.toString();
-    }
-    synchronized (this) {
-      if (trouble == null && !stopped) {
-        group.store().open();
-        group.watches().start();
-        shards.put(shard.id(), group);
-        LOG.info("opened shard {}", shard.id());
-        return;
-      }
-    }
-    if (trouble != null) {
-      LOG.error("shard {} cannot be opened; trying again later: {}", shard.id(), trouble);
-      failedNanos.put(shard.id(), System.nanoTime());
-    }
-    close(group);
-  }
-
-  private void remove(long id) {
-    Group group = shards.remove(id);
-    if (group != null) {
-      group.watches().stop();
-      group.commit().close();
-      close(group);
-      delete(id);
-    }
-  }
-
-  private void delete(long id) {
-    delete(factory.folderOf(id));
-    delete(factory.raftFolderOf(id));
-    LOG.info("removed the files of shard {}, which has ended or is on other nodes now", id);
-  }
-
-  private static void close(Group group) {
-    try {
-      group.replication().log().close();
+      factory.folders().recover().forEach(id -> host(id).resume());
     } catch (IOException e) {
-      LOG.error("the log was not closed cleanly; the next start recovers it", e);
+      throw new UncheckedIOException(e);
     }
+    hasResumed = true;
   }
 
-  private static void delete(Path folder) {
-    if (!Files.exists(folder)) {
-      return;
-    }
-    try (Stream<Path> files = Files.walk(folder)) {
-      for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-        Files.delete(file);
+  private HostedShard host(long id) {
+    return shards.computeIfAbsent(
+        id, _ -> new HostedShard(id, nodeId, factory, slow, System::nanoTime));
+  }
+
+  private void hostWanted(ShardMap table) {
+    boolean isFull = false;
+    for (Shard shard : table.all()) {
+      if (isWanted(shard) && !shards.containsKey(shard.id())) {
+        isFull = shards.size() >= factory.shardsMax();
+        if (!isFull) {
+          var _ = host(shard.id());
+        }
       }
-    } catch (IOException e) {
-      LOG.warn("{} is no longer needed, but could not be deleted: {}", folder, e.toString());
     }
+    if (isFull && !wasFull) {
+      LOG.error(
+          "this node has {} shards, and no memory for more; raise its -Xmx, or add nodes",
+          shards.size());
+    }
+    wasFull = isFull;
   }
 
   /**
    * Gives each group what the others leave of the memory for keys, and a part of the memory for
-   * history: half of it in equal parts, and half by the size of the groups.
+   * history: half of it in equal parts, and half by the size of the groups. A shard that has
+   * exactly the keys of a kept range gets at most the quota of that range.
    */
-  private void shareMemory() {
-    List<Group> all = new ArrayList<>(List.of(first));
-    all.addAll(shards.values());
+  private void shareMemory(ShardMap table) {
+    Map<KeyRange, Long> quotas = new HashMap<>();
+    table.together().stream()
+        .filter(kept -> kept.quotaBytes() > 0)
+        .forEach(kept -> quotas.put(kept.range(), kept.quotaBytes()));
+    Map<Group, Long> all = new HashMap<>(Map.of(first, Long.MAX_VALUE)); // with their own quotas
+    for (Shard shard : table.all()) {
+      if (of(shard.id()) instanceof Group group) {
+        all.put(group, quotas.getOrDefault(shard.range(), Long.MAX_VALUE));
+      }
+    }
     long used = 0;
-    for (Group group : all) {
+    for (Group group : all.keySet()) {
       used += used(group);
     }
     Retention whole = factory.retention();
-    for (Group group : all) {
+    for (Map.Entry<Group, Long> quota : all.entrySet()) {
+      Group group = quota.getKey();
       double share = 0.5 / all.size() + (used == 0 ? 0 : 0.5 * used(group) / used);
       group.limit(
           new Retention(
               whole.revisions(),
               (long) (whole.bytes() * share),
               (long) (whole.imageBytes() * share)),
-          Math.max(0, factory.quotaBytes() - (used - used(group))));
+          Math.clamp(factory.quotaBytes() - (used - used(group)), 0, quota.getValue()));
     }
   }
 
@@ -255,12 +239,12 @@ final class ShardHost implements ShardGroups {
   }
 
   /** Runs an action for all groups at the same time, and waits for the end. */
-  private void each(Consumer<Group> action) {
+  private <T> void each(Collection<T> others, Consumer<T> action, Consumer<Group> forFirst) {
     List<Thread> threads = new ArrayList<>();
-    for (Group group : shards.values()) {
-      threads.add(Thread.ofVirtual().start(() -> action.accept(group)));
+    for (T other : others) {
+      threads.add(Thread.ofVirtual().start(() -> action.accept(other)));
     }
-    action.accept(first);
+    forFirst.accept(first);
     try {
       for (Thread thread : threads) {
         thread.join();
@@ -272,7 +256,8 @@ final class ShardHost implements ShardGroups {
 
   /** Transfers the leadership of all groups before a stop. Blocks for three seconds at most. */
   void handOver() {
-    each(group -> group.replication().handOver());
+    Consumer<Group> handOver = group -> group.replication().handOver();
+    each(shards(), handOver, handOver);
   }
 
   /** Closes all groups. Blocks. */
@@ -280,11 +265,8 @@ final class ShardHost implements ShardGroups {
     synchronized (this) {
       stopped = true;
     }
-    each(
-        group -> {
-          group.commit().close();
-          close(group);
-        });
+    slow.shutdownNow();
+    each(shards.values(), HostedShard::stop, HostedShard::close);
     waiting.shutdown();
   }
 }

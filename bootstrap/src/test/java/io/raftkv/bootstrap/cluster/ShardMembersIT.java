@@ -1,53 +1,159 @@
 package io.raftkv.bootstrap.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.time.Duration;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that shards have the members of their cluster. */
+/** Tests the life of replicas on five nodes, of which three have each shard. */
 @BesideOthers
+@Timeout(value = 10, unit = TimeUnit.MINUTES) // each wait has a deadline of its own
 final class ShardMembersIT {
-  private static final Duration MOVE = Duration.ofSeconds(60);
+  private static final String ADMIN_KEY = "rftkv_of-the-configuration-4711";
+  private static final String API_KEY = "X-API-Key";
 
-  @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension static final Clusters CLUSTERS = new Clusters();
+  @TempDir static Path folder;
+  private static ClusterProcesses cluster;
+  private static ShardAdmin admin;
 
-  /** Only the nodes that are left in the end have data, and they must be a majority. */
-  @Test
-  void aShardHasTheMembersOfTheCluster() throws IOException {
-    ClusterProcesses cluster =
-        clusters.form(3, "--raft.election-timeout=1s", "--performance.write-timeout=2s");
-    ClusterNode first = cluster.nodes().getFirst();
-    assertEquals(201, first.client().put("kept-1", "before").status());
-    Answer split = first.client().post("/cluster/shards", "{\"prefix\":\"kept-\"}");
-    assertEquals(202, split.status(), split.toString());
-    long id = split.json().number("id");
-    Await.until(MOVE, "it serves", () -> ShardsIT.shard(first, id).text("stage").equals("serving"));
-    ClusterNode added = cluster.add();
-    cluster.startJoining(added, first);
-    cluster.awaitReady(List.of(added));
-    ClusterNode gone = cluster.nodes().get(1);
-    Answer removed = first.client().post("/cluster/remove", "{\"node_id\":\"n2\"}");
-    assertEquals(200, removed.status(), removed.toString());
-    gone.kill();
-    // With three members of which one is gone, the loss of ancluster leaves no quorum.
-    Await.until(
-        MOVE,
-        "the shard lives on without n2 and n3",
-        () -> {
-          cluster.node("n3").kill();
-          boolean lives = writes(added) && writes(first);
-          cluster.node("n3").restart();
-          cluster.awaitReady(List.of(first, added, cluster.node("n3")));
-          return lives;
-        });
-    assertEquals("before", added.client().read("kept-1").body());
+  @BeforeAll
+  static void form() throws IOException {
+    Path settings =
+        Files.writeString(
+            folder.resolve("kvstore.yaml"),
+            """
+            raft:
+              cluster_token: only-for-nodes-0815
+            auth:
+              enabled: true
+              jwt_secret: Zr8mS1xkTq3vWb6yNc0dLfHgPj5uAe2o
+              admin_key: %s
+              admin_password: plover-candle-1871
+            """
+                .formatted(ADMIN_KEY));
+    cluster =
+        CLUSTERS.form(
+            5,
+            "--config=" + settings,
+            "--shards.balance-every=0s",
+            "--storage.snapshot-every=200",
+            "--wal.compaction-margin=10");
+    cluster.nodes().forEach(node -> node.identify(API_KEY, ADMIN_KEY));
   }
 
-  private static boolean writes(ClusterNode node) throws IOException {
-    return node.client().put("kept-2", "after").status() / 100 == 2;
+  @BeforeEach
+  void awaitHealthyNodes() throws IOException {
+    for (ClusterNode node : cluster.nodes()) {
+      if (!node.isRunning()) {
+        node.restart();
+      }
+    }
+    cluster.awaitReady(cluster.nodes());
+    admin = new ShardAdmin(cluster.nodes().getFirst());
+  }
+
+  private static List<ClusterNode> holders(long id) {
+    return admin.nodes(id).stream().map(cluster::node).toList();
+  }
+
+  private static List<ClusterNode> others(long id) {
+    return cluster.without(holders(id).toArray(ClusterNode[]::new));
+  }
+
+  @Test
+  void aReplicaMovesAndReturnsWithoutAFailedRequest() throws IOException {
+    long id = admin.split("moved-");
+    assertEquals(3, holders(id).size());
+    for (int i = 0; i < 10; i++) { // fills segments of the log, so that snapshots replace them
+      assertTrue(admin.node().client().put("moved-large", "x".repeat(500_000)).status() < 300);
+    }
+    try (SteadyWriter writer = new SteadyWriter("moved-", cluster.nodes())) {
+      for (int i = 0; i < 8; i++) {
+        writer.awaitAcknowledged(200);
+      }
+      ClusterNode from = cluster.node(admin.leader(id));
+      ClusterNode to = others(id).getFirst();
+      admin.beginMove(id, from, to);
+      admin.awaitFiles(id, cluster.nodes());
+      admin.beginMove(id, to, from);
+      admin.awaitFiles(id, cluster.nodes());
+      writer.awaitAcknowledged(50);
+      writer.verifyAt(from);
+      writer.verifyAt(to);
+      writer.verifyNoneFailed();
+    }
+  }
+
+  /** In the end, the only quorum is a wiped founder and a node that came for a dead founder. */
+  @Test
+  void aShardOutlivesItsFounders() throws IOException {
+    assertEquals(201, admin.node().client().put("kept-1", "before").status());
+    long id = admin.beginSplit("kept-");
+    List<ClusterNode> founders = holders(id);
+    ClusterNode dead = founders.get(0);
+    List<ClusterNode> others = others(id);
+    dead.kill();
+    admin = new ShardAdmin(others.get(0));
+    admin.awaitStage(id, "serving");
+    admin.beginMove(id, dead, others.get(1));
+    awaitLogged(dead + " was removed from shard-" + id);
+
+    ClusterNode wiped = founders.get(1);
+    wiped.kill();
+    wiped.wipe();
+    dead.restart();
+    cluster.startJoining(wiped, admin.node());
+    cluster.awaitReady(cluster.nodes());
+    awaitLogged(wiped.place().raftAddress() + " is now a member of shard-" + id);
+    admin.awaitFiles(id, cluster.nodes());
+
+    founders.get(2).kill();
+    for (ClusterNode node : cluster.up()) {
+      Await.until(
+          ShardAdmin.CHANGE,
+          node + " reads",
+          () -> node.client().read("kept-1").body().equals("before"));
+    }
+  }
+
+  private static void awaitLogged(String text) {
+    Await.until(
+        ShardAdmin.CHANGE,
+        text,
+        () -> cluster.nodes().stream().anyMatch(node -> node.log().contains(text)));
+  }
+
+  @Test
+  void allNodesObeyARevocationInAllShards() throws IOException {
+    for (long id : List.of(admin.beginSplit("k-a"), admin.beginSplit("k-b"))) {
+      admin.awaitStage(id, "serving");
+    }
+    NodeClient root = admin.node().client();
+    Fields key = root.post("/auth/api-keys", "{\"role\":\"write\"}").json();
+    try (AccessProbe probe = new AccessProbe()) {
+      for (ClusterNode node : cluster.nodes()) {
+        NodeClient client = node.client().with(API_KEY, key.text("key"));
+        for (String name : List.of("k-a", "k-b")) {
+          probe.call("a write of " + name + " at " + node, () -> client.put(name, "v"));
+          probe.call("a read of " + name + " at " + node, () -> client.read(name));
+        }
+      }
+      probe.awaitServed();
+      Answer revoked = root.call("DELETE", "/auth/api-keys/" + key.text("id"), "");
+      assertTrue(revoked.status() < 300, revoked::toString);
+      probe.revoked();
+      probe.verifyNoneServedSince();
+    }
   }
 }

@@ -19,6 +19,7 @@ public final class Identity {
   private final String address;
   private final Release release;
   private final MemberFile file;
+  private final @Nullable Identity first;
   private final Incarnation fresh = Incarnation.initial(UUID.randomUUID());
   private volatile @Nullable Member member;
 
@@ -26,8 +27,11 @@ public final class Identity {
    * Creates an identity without a membership. See {@link #read}.
    *
    * @param file the path of the file that stores the membership
+   * @param first the identity of this node in the first group; null if this is that group
    */
-  public Identity(String nodeId, String address, Release release, Path file) {
+  public Identity(
+      String nodeId, String address, Release release, Path file, @Nullable Identity first) {
+    this.first = first;
     this.nodeId = nodeId;
     this.address = address;
     this.release = release;
@@ -114,12 +118,30 @@ public final class Identity {
   }
 
   private IntStream formats(Set<String> voters) {
-    Member known = member;
     return IntStream.concat(
         IntStream.of(release.format()),
-        voters.stream()
-            .filter(voter -> !voter.equals(nodeId))
-            .map(voter -> known == null ? null : known.peers().get(voter))
-            .mapToInt(peer -> peer == null ? BatchCodec.OLDEST_FORMAT : peer.format()));
+        voters.stream().filter(voter -> !voter.equals(nodeId)).mapToInt(this::formatOf));
+  }
+
+  /**
+   * Returns the newest format of another voter. A shard asks the first group about a voter that it
+   * has never heard from; otherwise that voter would stop its writes. A node that has left the
+   * cluster sets no limit.
+   */
+  private int formatOf(String voter) {
+    Member.Peer peer = peer(voter);
+    if (peer != null) {
+      return peer.format();
+    }
+    if (first == null) {
+      return BatchCodec.OLDEST_FORMAT;
+    }
+    Member.Peer node = first.peer(voter);
+    return node == null ? release.format() : node.format();
+  }
+
+  private Member.@Nullable Peer peer(String name) {
+    Member known = member;
+    return known == null ? null : known.peers().get(name);
   }
 }

@@ -15,8 +15,8 @@ import org.apache.ratis.util.TimeDuration;
 final class RatisSettings {
   private static final int MIB = 1 << 20;
 
-  /** The room that an appender needs beyond the largest batch, for the other fields of an entry. */
-  private static final int ENTRY_OVERHEAD_BYTES = MIB;
+  /** An appender gets this fraction of the largest batch for the other fields of an entry. */
+  private static final int OVERHEAD_FRACTION = 16;
 
   /** A time longer than any wait. Ratis keeps it in an int, so it cannot be much longer. */
   private static final Duration NEVER = Duration.ofDays(20);
@@ -64,10 +64,11 @@ final class RatisSettings {
     RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
     // An entry above the appender's limit deposes the leader (hole 4), so no such entry is
     // accepted.
-    int appender = options.entryBytesMax() + ENTRY_OVERHEAD_BYTES;
+    int overhead = options.entryBytesMax() / OVERHEAD_FRACTION;
+    int appender = options.entryBytesMax() + overhead;
     RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(appender));
     RaftServerConfigKeys.Log.setWriteBufferSize(
-        properties, SizeInBytes.valueOf(appender + ENTRY_OVERHEAD_BYTES));
+        properties, SizeInBytes.valueOf(appender + overhead));
     RaftServerConfigKeys.Log.setSegmentSizeMax(
         properties, SizeInBytes.valueOf(options.segmentBytes()));
     RaftServerConfigKeys.Log.setPreallocatedSize(

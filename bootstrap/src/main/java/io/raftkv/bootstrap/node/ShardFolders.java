@@ -1,0 +1,77 @@
+package io.raftkv.bootstrap.node;
+
+import io.raftkv.adapters.storage.member.MemberSnapshots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The files of this node's shards. Each shard has a folder for snapshots and one for its log. */
+record ShardFolders(Path dataFolder, Path raftFolder) {
+  private static final String SHARDS = "shards";
+
+  /** The suffix of a folder whose deletion has begun. */
+  private static final String REMOVED = ".removed";
+
+  Path data(long shard) {
+    return dataFolder.resolve(SHARDS).resolve(Long.toString(shard));
+  }
+
+  Path log(long shard) {
+    return raftFolder.resolve(SHARDS).resolve(Long.toString(shard));
+  }
+
+  /** Returns whether this node has ever become a member of the shard's group with these files. */
+  boolean hasMember(long shard) {
+    return Files.exists(MemberSnapshots.memberFile(data(shard)));
+  }
+
+  /**
+   * Finishes the deletions that a crash has interrupted, and returns the shards that have files.
+   */
+  Set<Long> recover() throws IOException {
+    for (long shard : ids(dataFolder, REMOVED)) {
+      delete(shard);
+    }
+    Set<Long> ids = ids(dataFolder, "");
+    ids.addAll(ids(raftFolder, ""));
+    return ids;
+  }
+
+  private static Set<Long> ids(Path parent, String suffix) {
+    Set<Long> ids = new TreeSet<>();
+    String[] names = parent.resolve(SHARDS).toFile().list();
+    for (String name : names == null ? new String[0] : names) {
+      if (name.matches("[1-9][0-9]{0,17}" + Pattern.quote(suffix))) {
+        ids.add(Long.valueOf(name.replace(REMOVED, "")));
+      }
+    }
+    return ids;
+  }
+
+  /** Deletes the files of a shard. The membership goes first, so half a replica never votes. */
+  void delete(long shard) throws IOException {
+    Path removed = data(shard).resolveSibling(shard + REMOVED);
+    if (Files.exists(data(shard))) {
+      deleteTree(removed);
+      Files.move(data(shard), removed, StandardCopyOption.ATOMIC_MOVE);
+    }
+    deleteTree(log(shard));
+    deleteTree(removed);
+  }
+
+  private static void deleteTree(Path folder) throws IOException {
+    if (Files.exists(folder)) {
+      try (Stream<Path> files = Files.walk(folder)) {
+        for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+}
