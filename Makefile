@@ -12,8 +12,10 @@ SECONDS ?= 60
 SEED ?=
 # The faults to inject, such as DAMAGE_END,KILL_ALL; empty for all.
 FAULTS ?=
+CHAOS = ChaosIT
 
 .PHONY: build run test test-integration test-chaos soak bench bench-quick bench-cluster bench-cluster-quick \
+	test-chaos-shards bench-shards bench-shards-quick \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick test-coverage \
 	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages verify fix clean
 
@@ -27,11 +29,13 @@ test-integration:   ## run all tests, including those on real processes
 	$(MVN) verify
 verify: test-integration
 test-chaos:         ## inject random faults into a cluster and check all responses: SECONDS=600 SEED=n
-	$(MVN) -q verify -pl bootstrap -am -Dtest=none -Dit.test=ChaosIT \
+	$(MVN) -q verify -pl bootstrap -am -Dtest=none -Dit.test=$(CHAOS) \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
 	  -Draftkv.chaos.seconds=$(SECONDS) $(if $(SEED),-Draftkv.chaos.seed=$(SEED)) \
 	  $(if $(FAULTS),-Draftkv.chaos.faults=$(FAULTS)) \
 	  -Djunit.jupiter.execution.timeout.default=24h
+test-chaos-shards:  ## the same on five nodes, while shards split, merge and move: SECONDS=600 SEED=n
+	$(MAKE) test-chaos CHAOS=ShardsIT
 soak:               ## test random power losses and kills for longer; a failure prints its seed
 	$(MVN) -q verify -pl adapters-storage,bootstrap -am -Dtest=PowerLossTest -Dit.test=KillLoopIT \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
@@ -53,6 +57,11 @@ bench-etcd: dist    ## run etcd's own benchmark program against both, for half a
 	SECTIONS="machine etcd" MARKS="etcd report" DOCS=$(DOCS) benchmarks/run.sh full $(REPORT)
 bench-etcd-quick: dist  ## the same in two minutes, only to see that the benchmark works
 	SECTIONS="machine etcd" DOCS= benchmarks/run.sh quick $(REPORT)
+bench-shards: dist  ## measure shards on three to seven nodes for six minutes; writes REPORT and DOCS
+	SECTIONS="machine shards-growth shards-costs shards-many" MARKS="shards report" DOCS=$(DOCS) \
+	  benchmarks/run.sh full $(REPORT)
+bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works
+	SECTIONS="machine shards-growth shards-costs shards-many" DOCS= benchmarks/run.sh quick $(REPORT)
 test-coverage:      ## run all tests with coverage reports in each module's target/site/jacoco
 	$(MVN) -Pcoverage verify
 dist:               ## build the distribution, a folder and a tar.gz, in bootstrap/target/dist

@@ -64,6 +64,11 @@ public final class DistantGroups {
     return nodeId;
   }
 
+  /** Returns the other nodes. */
+  Neighbours neighbours() {
+    return neighbours;
+  }
+
   /** Returns what this node knows of the groups. */
   public Survey survey() {
     return survey;

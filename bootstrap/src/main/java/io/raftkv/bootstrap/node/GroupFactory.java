@@ -11,6 +11,7 @@ import io.raftkv.adapters.raft.RaftOptions;
 import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
+import io.raftkv.adapters.storage.member.FirstMembers;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
@@ -153,8 +154,9 @@ final class GroupFactory implements AutoCloseable {
         configuration.value(Settings.RAFT_ADDR).toString().equals(own)
             ? new StartMode.CreateTogether(founders)
             : new StartMode.Join();
-    if (MemberSnapshots.isRecovered(data)) {
-      startMode = new StartMode.CreateAlone(); // raftkv recover gave up the other members
+    Map<String, String> restored = FirstMembers.of(data);
+    if (!restored.isEmpty()) {
+      startMode = new StartMode.CreateTogether(restored); // they all have the same snapshot
     }
     return new RaftGroup(
         raftOptions(nameOf(shard), folders().log(shard), data, startMode, shardEntryBytes()),

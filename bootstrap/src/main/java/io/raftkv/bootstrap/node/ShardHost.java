@@ -218,18 +218,21 @@ final class ShardHost implements ShardGroups {
       }
     }
     long used = 0;
+    long history = 0;
     for (Group group : all.keySet()) {
       used += used(group);
+      history += group.stateMachine().keySpace().historyBytes();
     }
     Retention whole = factory.retention();
     for (Map.Entry<Group, Long> quota : all.entrySet()) {
       Group group = quota.getKey();
       double share = 0.5 / all.size() + (used == 0 ? 0 : 0.5 * used(group) / used);
+      long ofOthers = history - group.stateMachine().keySpace().historyBytes();
       group.limit(
           new Retention(
               whole.revisions(),
               (long) (whole.bytes() * share),
-              (long) (whole.imageBytes() * share)),
+              Math.max((long) (whole.imageBytes() * share), whole.imageBytes() - ofOthers)),
           Math.clamp(factory.quotaBytes() - (used - used(group)), 0, quota.getValue()));
     }
   }

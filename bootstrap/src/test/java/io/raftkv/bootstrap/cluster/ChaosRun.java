@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.cluster;
 
+import io.raftkv.testkit.history.BankHistory;
 import io.raftkv.testkit.history.Call;
 import io.raftkv.testkit.history.HistoryRecorder;
 import io.raftkv.testkit.history.HistoryText;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChaosRun {
   private static final int CLIENTS = 8;
+  private static final int TELLERS = 3;
   private static final int WATCHERS = 3;
   private static final SearchLimits LIMITS = new SearchLimits(Duration.ofMinutes(5), 3_000_000);
   private static final Path KEPT = Path.of("target", "chaos");
@@ -46,7 +48,7 @@ final class ChaosRun {
   private final SplittableRandom random;
   private final List<ChaosWatcher> watchers = new ArrayList<>();
   private final ChaosLeases leases;
-  private final @Nullable MovingKeys moving; // if set, only the answers of each key are judged
+  private final @Nullable MovingKeys moving;
   private List<String> done = List.of();
 
   /**
@@ -62,7 +64,7 @@ final class ChaosRun {
    * Creates a run on nodes that are ready.
    *
    * @param moves whether keys move between shards. Their revisions cannot be compared with those of
-   *     other keys then, so there are no watchers and no leases
+   *     other keys then, so there are no watchers and no leases, but transactions over shards
    */
   ChaosRun(ClusterProcesses cluster, Set<Fault> faults, long seed, boolean moves) {
     this.moving = moves ? new MovingKeys(cluster.nodes(), new SplittableRandom(seed)) : null;
@@ -90,6 +92,10 @@ final class ChaosRun {
    * checks the answers.
    */
   void run(Duration time, Extra extra) throws IOException {
+    ChaosBank bank = moving == null ? null : new ChaosBank(cluster.nodes(), tally);
+    if (moving != null) {
+      moving.prepare();
+    }
     long end = System.nanoTime() + time.toNanos();
     Nemesis nemesis = new Nemesis(cluster, faults, random.split());
     AtomicBoolean goOn = new AtomicBoolean(true);
@@ -105,10 +111,18 @@ final class ChaosRun {
         if (moving == null) {
           leases.start(threads, goOn::get, watching::get);
         } else {
-          watches.add(threads.submit(() -> moving.runWhile(goOn::get)));
+          watches.add(threads.submit(() -> moving.runWhile(goOn::get, time)));
+        }
+        for (int i = 0; bank != null && i < TELLERS; i++) {
+          SplittableRandom own = random.split();
+          watches.add(threads.submit(() -> bank.runWhile(goOn::get, own)));
         }
         harm(threads, nemesis, extra, end, goOn);
         saveFaults();
+        if (moving != null && bank != null) {
+          watches.forEach(ChaosRun::join);
+          judgeShards(moving, bank);
+        }
         settle();
         judge(recorder.history());
         if (moving == null) {
@@ -170,6 +184,17 @@ final class ChaosRun {
           "a watcher was told %d revisions over %d connections, with %d gaps that were told"
               .formatted(changes.upTo(), watcher.connections(), changes.gaps()));
     }
+  }
+
+  private void judgeShards(MovingKeys shards, ChaosBank bank) throws IOException {
+    cluster.awaitReady(cluster.nodes());
+    shards.awaitRest();
+    BankHistory history = bank.finish();
+    List<String> wrong = history.faults();
+    if (!wrong.isEmpty() || history.transfers() == 0) {
+      throw failure(history + ":\n" + String.join("\n", wrong), null);
+    }
+    System.out.println(history + "; " + shards);
   }
 
   private void judgeLeases() throws IOException {
@@ -236,7 +261,7 @@ final class ChaosRun {
             .formatted(seed, history.size(), done.size(), verdict.describe(), tally));
   }
 
-  /** Returns how often the keys have reached another shard. */
+  /** Returns how many splits, merges and moves have begun. */
   int moves() {
     return moving == null ? 0 : moving.moves();
   }

@@ -282,7 +282,8 @@ final class ClusterProcesses implements AutoCloseable {
       text.append("\n=== ").append(node).append(' ').append(node.place().httpAddress());
       text.append(node.isPaused() ? " paused" : node.isRunning() ? " runs" : " does not run");
       if (node.isUp()) {
-        for (String target : List.of("/ready", "/cluster/leadership", "/stats")) {
+        for (String target :
+            List.of("/ready", "/cluster/leadership", "/stats", ShardAdmin.SHARDS)) {
           text.append('\n').append(target).append(": ").append(shown(node, target));
         }
       }

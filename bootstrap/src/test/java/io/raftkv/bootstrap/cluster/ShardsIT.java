@@ -1,6 +1,5 @@
 package io.raftkv.bootstrap.cluster;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -8,90 +7,71 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/** Tests shards on three nodes: keys move between groups while clients write them. */
-@BesideOthers
+/**
+ * Tests shards on five nodes: keys and replicas move while clients write and nodes fail. The nodes
+ * are also cut off from each other if network namespaces are available. The system properties are
+ * those of {@link ChaosIT}.
+ */
+@Isolated // five nodes under load need the whole machine
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class ShardsIT {
   /** The longest time that a write may wait for keys that move, on a busy machine. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private static final Duration MOVE = Duration.ofSeconds(60);
-  private static final String WRITE_TIMEOUT = "--performance.write-timeout=2s";
+  private static final boolean CUTS = Namespaces.obstacle().isEmpty();
 
   @RegisterExtension static final Clusters CLUSTERS = new Clusters();
   private static ClusterProcesses cluster;
 
   @BeforeAll
   static void form() throws IOException {
-    cluster = CLUSTERS.form(3, "--raft.election-timeout=1s", WRITE_TIMEOUT);
-  }
-
-  static Fields shard(ClusterNode node, long id) throws IOException {
-    for (Fields shard : node.client().get("/cluster/shards").json().objects("shards")) {
-      if (shard.number("id") == id) {
-        return shard;
-      }
-    }
-    throw new IOException("no shard " + id + " at " + node);
-  }
-
-  private static long split(String prefix) throws IOException {
-    Answer answer =
-        cluster
-            .nodes()
-            .getFirst()
-            .client()
-            .post("/cluster/shards", "{\"prefix\":\"" + prefix + "\"}");
-    assertEquals(202, answer.status(), answer.toString());
-    return answer.json().number("id");
-  }
-
-  private static void awaitStage(long id, String stage) {
-    Await.until(
-        MOVE,
-        "shard " + id + " is " + stage,
-        () -> {
-          for (ClusterNode node : cluster.nodes()) {
-            if (!shard(node, id).text("stage").equals(stage)) {
-              return false;
-            }
-          }
-          return true;
-        });
+    cluster =
+        CLUSTERS.open(
+            CUTS ? Namespaces.open() : new Loopback(),
+            "--raft.election-timeout=1s",
+            "--performance.write-timeout=2s",
+            "--storage.snapshot-every=500",
+            "--wal.compaction-margin=10");
+    cluster.form(5);
   }
 
   @Test
-  void keysMoveAndNoWriteIsLostWhileNodesFail() throws IOException {
-    try (SteadyWriter writer = new SteadyWriter("moved-", cluster.nodes())) {
+  @Order(1)
+  @MayRunAgain
+  void aSplitHoldsWritesUpOnlyBriefly() throws IOException {
+    try (SteadyWriter writer = new SteadyWriter("paused-", cluster.nodes())) {
       writer.awaitAcknowledged(200);
       long begun = System.nanoTime();
-      long id = split("moved-");
-      awaitStage(id, "serving");
+      var _ = new ShardAdmin(cluster.nodes().getFirst()).split("paused-");
       writer.awaitAcknowledged(200);
       Duration gap = writer.longestGapSince(begun);
       System.out.println("the longest time without a write during a split: " + gap);
       assertTrue(gap.compareTo(PAUSE) < 0, "no write was acknowledged for " + gap);
+    }
+  }
 
-      ClusterNode leader = cluster.node(shard(cluster.nodes().getFirst(), id).text("leader_id"));
-      leader.kill();
+  @Test
+  @Order(2)
+  void keysMoveAndNoWriteIsLostWhileNodesFail() throws IOException {
+    ShardAdmin admin = new ShardAdmin(cluster.nodes().getFirst());
+    try (SteadyWriter writer = new SteadyWriter("moved-", cluster.nodes())) {
+      long id = admin.split("moved-");
+      writer.awaitAcknowledged(200);
+      ClusterNode leader = cluster.node(admin.leader(id));
+      var _ = admin.begin("DELETE", "/" + id, "");
+      leader.kill(); // it moves the keys
       writer.awaitAcknowledged(200);
       leader.restart();
       cluster.awaitReady(cluster.nodes());
-
-      Answer merged = leader.client().call("DELETE", "/cluster/shards/" + id, "");
-      assertEquals(202, merged.status(), merged.toString());
-      cluster.awaitLeader().kill(); // it moves the keys
-      writer.awaitAcknowledged(200);
-      for (ClusterNode node : cluster.nodes()) {
-        if (!node.isRunning()) {
-          node.restart();
-        }
-      }
-      cluster.awaitReady(cluster.nodes());
-      awaitStage(id, "ended");
+      admin.awaitStage(id, "ended");
       writer.awaitAcknowledged(200);
       for (ClusterNode node : cluster.nodes()) {
         writer.verifyAt(node);
@@ -100,15 +80,17 @@ final class ShardsIT {
     cluster.awaitSameContent(cluster.nodes());
   }
 
-  /** Each key must stay linearizable while it moves, nodes fail, and all clients use few keys. */
+  /** Each key must stay linearizable, and each transaction over shards atomic. */
+  @Order(3)
   @Test
   @Timeout(value = 24, unit = TimeUnit.HOURS) // the run may be long; each wait in it has a deadline
   void answersStayLinearizableWhileKeysMove() throws IOException {
     long seconds = Long.getLong("raftkv.chaos.seconds", 30);
     long seed = Long.getLong("raftkv.chaos.seed", System.nanoTime());
-    Set<Fault> faults = Fault.ofCluster();
-    // The nemesis waits for a repair of the first group only.
-    faults.removeAll(Set.of(Fault.DAMAGE_END, Fault.LOSE_SEGMENT, Fault.PUT_BACK));
+    Set<Fault> faults = CUTS ? Fault.ofNetwork() : Fault.ofCluster();
+    // The nemesis waits for a repair of the first group only, so two losses could end a shard.
+    faults.removeAll(Set.of(Fault.DAMAGE_END, Fault.LOSE_SEGMENT, Fault.PUT_BACK, Fault.REPLACE));
+    faults = Fault.named(System.getProperty("raftkv.chaos.faults", ""), faults);
     System.out.println("chaos of " + seconds + " s with -Draftkv.chaos.seed=" + seed);
     ChaosRun run = new ChaosRun(cluster, faults, seed, true);
     run.run(Duration.ofSeconds(seconds));
