@@ -7,10 +7,11 @@
 #              PORT     the first of the ports on which the servers listen; by default any free ones
 #              SECTIONS   the parts to run; by default all of one node: machine jmh commit snapshots size redis;
 #                         "machine cluster" for three nodes, "machine grpc watchers" for gRPC,
-#                         "machine etcd" for etcd's own benchmark program
+#                         "machine etcd" for etcd's own benchmark program,
+#                         "machine shards-growth shards-costs shards-many" for shards
 #              DOCS       a document in which the report replaces the text between two marks
 #              MARKS      the name of these marks: "report" by default, "cluster report" for three nodes,
-#                         "grpc report" for gRPC, "etcd report"
+#                         "grpc report" for gRPC, "etcd report", "shards report"
 set -euo pipefail
 cd "$(dirname "$0")/.."
 effort=${1:-full}

@@ -3,6 +3,9 @@ package io.raftkv.benchmarks;
 import io.raftkv.benchmarks.cluster.ClusterComparison;
 import io.raftkv.benchmarks.cluster.EtcdToolComparison;
 import io.raftkv.benchmarks.cluster.GrpcComparison;
+import io.raftkv.benchmarks.cluster.ManyShards;
+import io.raftkv.benchmarks.cluster.ShardCosts;
+import io.raftkv.benchmarks.cluster.ShardGrowth;
 import io.raftkv.benchmarks.cluster.WatcherCost;
 import io.raftkv.benchmarks.commit.GroupCommitScaling;
 import io.raftkv.benchmarks.micro.Microbenchmarks;
@@ -30,6 +33,9 @@ public final class Benchmarks {
           case "etcd" -> EtcdToolComparison.section(effort);
           case "watchers" -> WatcherCost.section(effort);
           case "cluster" -> ClusterComparison.section(effort);
+          case "shards-growth" -> ShardGrowth.section(effort);
+          case "shards-costs" -> ShardCosts.section(effort);
+          case "shards-many" -> ManyShards.section(effort);
           default -> throw new IllegalArgumentException("no section " + arguments[0]);
         });
   }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** One server or a cluster, each node in its own process. For use by one thread. */
@@ -24,7 +25,6 @@ abstract class Servers implements AutoCloseable {
 
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final long POLL_MILLIS = 20;
-  private static final int OK = 200;
 
   private final Path folder;
   private final int[] clientPorts;
@@ -110,6 +110,11 @@ abstract class Servers implements AutoCloseable {
 
   /** Starts all nodes. Waits until they agree on a leader and it has taken writes. */
   void start() throws IOException, InterruptedException {
+    start(Map.of());
+  }
+
+  /** Works as {@link #start()}, with more variables in the environment of the nodes. */
+  void start(Map<String, String> variables) throws IOException, InterruptedException {
     Files.createDirectories(folder);
     long began = System.nanoTime();
     for (int node = 0; node < count(); node++) {
@@ -118,6 +123,7 @@ abstract class Servers implements AutoCloseable {
               .redirectErrorStream(true)
               .redirectOutput(folder.resolve(nameOf(node) + ".log").toFile());
       builder.environment().keySet().removeIf(name -> name.matches("(RAFTKV|ETCD)_.*"));
+      builder.environment().putAll(variables);
       processes.add(builder.start());
     }
     while (!isReady()) {
@@ -175,6 +181,13 @@ abstract class Servers implements AutoCloseable {
     return operation.atLeader() ? leader : (leader + 1) % count();
   }
 
+  /** Lets the servers run for this time. */
+  void runFor(Duration time) throws InterruptedException {
+    if (processes.getFirst().waitFor(time)) {
+      throw new IllegalStateException(name() + " has ended");
+    }
+  }
+
   /** Returns the processor time of all nodes. */
   Duration cpu() {
     Duration sum = Duration.ZERO;
@@ -220,10 +233,10 @@ abstract class Servers implements AutoCloseable {
     return String.join(",", members);
   }
 
-  /** Sends a request and returns the body of the response, whose status must be 200. */
+  /** Sends a request and returns the body of the response, which must be a success. */
   String send(HttpRequest request) throws IOException, InterruptedException {
     HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-    if (answer.statusCode() != OK) {
+    if (answer.statusCode() / 100 != 2) {
       throw new IOException(name() + " answered " + answer.statusCode() + ": " + answer.body());
     }
     return answer.body();

@@ -1,6 +1,7 @@
 package io.raftkv.benchmarks.cluster;
 
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
 
 /** An HTTP/1.1 load made by wrk, with one connection for each request in flight. */
@@ -12,20 +13,18 @@ final class Wrk {
 
   static Generated run(URI server, String method, String path, int connections, int seconds)
       throws InterruptedException {
-    String printed =
-        Program.output(
-            List.of(
-                "wrk",
-                "-t1",
-                "-c" + connections,
-                "-d" + seconds + "s",
-                "--timeout=10s",
-                "-s",
-                SCRIPT,
-                server.toString(),
-                "--",
-                method,
-                path));
+    return run(server, SCRIPT, List.of(method, path), connections, seconds);
+  }
+
+  static Generated run(
+      URI server, String script, List<String> arguments, int connections, int seconds)
+      throws InterruptedException {
+    List<String> command =
+        new ArrayList<>(
+            List.of("wrk", "-t1", "-c" + connections, "-d" + seconds + "s", "--timeout=10s"));
+    command.addAll(List.of("-s", script, server.toString(), "--"));
+    command.addAll(arguments);
+    String printed = Program.output(command);
     String[] figures =
         printed
             .lines()

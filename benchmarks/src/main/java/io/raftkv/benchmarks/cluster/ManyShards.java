@@ -1,0 +1,52 @@
+package io.raftkv.benchmarks.cluster;
+
+import io.raftkv.benchmarks.report.Effort;
+import io.raftkv.benchmarks.report.Figure;
+import io.raftkv.benchmarks.report.Table;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/** The cost of idle shards on three nodes, each of which has a replica of every shard. */
+public final class ManyShards {
+  private static final int AT_ONCE = 25;
+
+  private ManyShards() {}
+
+  /** Measures, and returns the section of the report. */
+  public static String section(Effort effort) throws IOException, InterruptedException {
+    Table table =
+        new Table(
+            "shards",
+            "threads",
+            "open files",
+            "memory, MB",
+            "of it buffers, MB",
+            "idle, % of a core");
+    try (ShardedServers cluster = new ShardedServers(3)) {
+      cluster.start(0);
+      int made = 0;
+      for (int shards : effort.choose(List.of(0, 50, 200), List.of(0, AT_ONCE))) {
+        while (made < shards) {
+          cluster.split(made, made + 1);
+          if (++made % AT_ONCE == 0) {
+            cluster.awaitRest();
+          }
+        }
+        for (int slice = 0; slice < shards; slice++) {
+          var _ = cluster.timePut(slice); // each shard must work
+        }
+        var _ = cluster.idleCores(Duration.ofSeconds(2));
+        double idle = cluster.idleCores(Duration.ofSeconds(effort.choose(4, 1)));
+        table.row(
+            Figure.of(shards),
+            Figure.of(cluster.mean("jvm_threads_live_threads")),
+            Figure.of(cluster.mean("process_files_open_files")),
+            Figure.megabytes(cluster.residentBytes()),
+            Figure.megabytes(cluster.mean("jvm_buffer_memory_used_bytes")),
+            Figure.of(100 * idle));
+      }
+    }
+    return "### Many shards in one process\n\n" + table.markdown();
+  }
+}

@@ -1,0 +1,115 @@
+package io.raftkv.benchmarks.cluster;
+
+import io.raftkv.benchmarks.cluster.ShardedServers.Load;
+import io.raftkv.benchmarks.cluster.ShardedServers.Result;
+import io.raftkv.benchmarks.report.Effort;
+import io.raftkv.benchmarks.report.Figure;
+import io.raftkv.benchmarks.report.Latencies;
+import io.raftkv.benchmarks.report.Table;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+
+/** The costs of forwarding, of transactions over shards, and of a split, on five nodes. */
+public final class ShardCosts {
+  private static final int SLICES = 8;
+  private static final int CONNECTIONS = 32;
+  private static final Duration GOAL = Duration.ofMillis(200);
+
+  private record Side(String name, String kind, int node, List<Integer> slices) {
+    Result run(ShardedServers cluster, int connections, int seconds) throws InterruptedException {
+      return cluster.run(kind, List.of(new Load(node, slices, connections)), seconds);
+    }
+  }
+
+  private ShardCosts() {}
+
+  /** Measures, and returns the section of the report. */
+  public static String section(Effort effort) throws IOException, InterruptedException {
+    try (ShardedServers cluster = new ShardedServers(5)) {
+      cluster.start(SLICES);
+      cluster.split(0, 1);
+      cluster.split(1, 2);
+      cluster.awaitRest();
+      return "### Forwarding and transactions, five nodes\n\n"
+          + requests(cluster, effort)
+          + "\n### The longest write during a split\n\n"
+          + splits(cluster);
+    }
+  }
+
+  private static String requests(ShardedServers cluster, Effort effort)
+      throws IOException, InterruptedException {
+    int leader = cluster.leaderOf(0);
+    int distant = cluster.otherNode(0, false);
+    List<Side> sides =
+        List.of(
+            new Side("put at the leader", "PUT", leader, List.of(0)),
+            new Side("put at a follower", "PUT", cluster.otherNode(0, true), List.of(0)),
+            new Side("put, forwarded", "PUT", distant, List.of(0)),
+            new Side("get at the leader", "GET", leader, List.of(0)),
+            new Side("get, forwarded", "GET", distant, List.of(0)),
+            new Side("transaction in one shard", "TXN", leader, List.of(0)),
+            new Side("transaction over two shards", "TXN", leader, List.of(0, 1)));
+    for (Side side : sides) {
+      var _ = side.run(cluster, CONNECTIONS, effort.choose(2, 1));
+    }
+    Table table =
+        new Table(
+            "request",
+            "one client: p50, µs",
+            "p99, µs",
+            CONNECTIONS + " clients: requests/s",
+            "CPU a request, µs");
+    for (Side side : sides) {
+      Result many = side.run(cluster, CONNECTIONS, effort.choose(3, 1));
+      Result one = side.run(cluster, 1, effort.choose(2, 1));
+      table.row(
+          side.name(),
+          Figure.of(one.p50Micros()),
+          Figure.of(one.p99Micros()),
+          Figure.of(many.perSecond()),
+          Figure.of(many.cpuMicros()));
+    }
+    return table.markdown();
+  }
+
+  private static String splits(ShardedServers cluster) throws IOException, InterruptedException {
+    Table table =
+        new Table(
+            "keys that move",
+            "from",
+            "the split, ms",
+            "writes",
+            "the longest, ms",
+            "goal: " + GOAL.toMillis() + " ms");
+    for (int first = 2; first < SLICES; first += 2) {
+      long began = System.nanoTime();
+      Histogram waits = Latencies.histogram();
+      cluster.split(first, SLICES);
+      FutureTask<Boolean> rest =
+          new FutureTask<>(
+              () -> {
+                cluster.awaitRest();
+                return true;
+              });
+      var _ = Thread.ofVirtual().start(rest);
+      while (!rest.isDone()) {
+        waits.recordValue(cluster.timePut(first));
+      }
+      if (rest.state() == Future.State.FAILED) {
+        throw new IOException(rest.exceptionNow());
+      }
+      table.row(
+          Figure.of((long) (SLICES - first) * ShardedServers.KEYS),
+          first == 2 ? "the first group" : "a shard",
+          Figure.millis((double) (System.nanoTime() - began)),
+          Figure.of(waits.getTotalCount()),
+          Figure.millis((double) waits.getMaxValue()),
+          Figure.met(waits.getMaxValue() <= GOAL.toNanos()));
+    }
+    return table.markdown();
+  }
+}
