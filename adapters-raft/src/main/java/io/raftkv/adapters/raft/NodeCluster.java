@@ -17,6 +17,7 @@ import io.raftkv.application.api.Leadership;
 import io.raftkv.application.port.SnapshotStore;
 import io.raftkv.domain.state.View;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -119,6 +120,15 @@ final class NodeCluster implements Cluster {
     return newest == null ? 0 : newest.appliedIndex();
   }
 
+  /** Returns the addresses of a node's APIs besides HTTP, by name. */
+  private static Map<String, String> apis(ClientAddresses clients) {
+    Map<String, String> all = new HashMap<>(clients.others());
+    if (!clients.grpc().isEmpty()) {
+      all.put("grpc", clients.grpc());
+    }
+    return all;
+  }
+
   private static @Nullable String emptyToNull(String text) {
     return text.isEmpty() ? null : text;
   }
@@ -192,7 +202,7 @@ final class NodeCluster implements Cluster {
               Math.max(0, committed - at),
               report == null ? Member.UNREACHABLE : emptyToNull(report.obstacle()),
               report == null ? null : report.condition(),
-              last == null ? Map.of() : last.clients().others()));
+              last == null ? Map.of() : apis(last.clients())));
     }
     return listed;
   }

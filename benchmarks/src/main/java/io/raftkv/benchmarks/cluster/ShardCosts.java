@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import org.HdrHistogram.Histogram;
 
 /** The costs of forwarding, of transactions over shards, and of a split, on five nodes. */
 public final class ShardCosts {

@@ -57,9 +57,9 @@ final class ShardedServers implements AutoCloseable {
         Map.of(
             "KVSTORE_OPTS",
             "-Xmx1g -XX:TieredStopAtLevel=1",
-            "RAFTKV_SHARDS_BALANCE_EVERY",
+            "RAFTKV_SHARDS__BALANCE_EVERY",
             "0s",
-            "RAFTKV_SHARDS_BALANCE_LEADERS_EVERY",
+            "RAFTKV_SHARDS__BALANCE_LEADERS_EVERY",
             "0s"));
     for (int first = 0; first < slices * KEYS; first += BATCH) {
       var _ =

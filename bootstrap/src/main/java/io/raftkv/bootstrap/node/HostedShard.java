@@ -1,17 +1,19 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.adapters.raft.Dismissal;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.LogStart;
 import io.raftkv.domain.shard.Shard;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +34,9 @@ final class HostedShard {
 
   private final long id;
   private final String nodeId;
-  private final GroupFactory factory;
-  private final Dismissal dismissal;
+  private final ShardFolders folders;
+  private final Function<Map<String, String>, Group> creation;
+  private final Predicate<Collection<String>> dismissal;
   private final Executor slow;
   private final LongSupplier nanoTime;
   private volatile @Nullable Group group;
@@ -48,11 +51,25 @@ final class HostedShard {
   private @Nullable String trouble;
   private @Nullable CompletableFuture<?> catchingUp;
 
-  HostedShard(long id, String nodeId, GroupFactory factory, Executor slow, LongSupplier nanoTime) {
+  /**
+   * Creates a replica that is not open yet.
+   *
+   * @param creation creates the group with these first members, or with none to join it
+   * @param dismissal asks the nodes at these addresses whether the group goes on without this node
+   */
+  HostedShard(
+      long id,
+      String nodeId,
+      ShardFolders folders,
+      Function<Map<String, String>, Group> creation,
+      Predicate<Collection<String>> dismissal,
+      Executor slow,
+      LongSupplier nanoTime) {
     this.id = id;
     this.nodeId = nodeId;
-    this.factory = factory;
-    this.dismissal = factory.dismissalFrom(id);
+    this.folders = folders;
+    this.creation = creation;
+    this.dismissal = dismissal;
     this.slow = slow;
     this.nanoTime = nanoTime;
     this.dueNanos = nanoTime.getAsLong();
@@ -75,7 +92,7 @@ final class HostedShard {
 
   /** Opens a replica that is on disk, without the table: the others may need its vote. */
   void resume() {
-    if (factory.folders().hasMember(id)) {
+    if (folders.hasMember(id)) {
       starting = true;
       begin(() -> open(Map.of()));
     }
@@ -107,7 +124,7 @@ final class HostedShard {
         isWanted
             && shard.stage() == Shard.Stage.FILLING
             && shard.attempt() == 0
-            && (isUntouched || factory.folders().hasMember(id));
+            && (isUntouched || folders.hasMember(id));
     if (!isWanted || open == null || !shard.isLive() || founds) {
       starting = false;
     }
@@ -119,8 +136,7 @@ final class HostedShard {
     } else if (isDue && (open == null || !isWanted)) {
       begin(
           () -> {
-            if ((!isWanted || trouble != null)
-                && dismissal.isConfirmedBy(shard.replicas().values())) {
+            if ((!isWanted || trouble != null) && dismissal.test(shard.replicas().values())) {
               leave();
             } else if (open == null) {
               open(founds ? shard.replicas() : Map.of());
@@ -160,7 +176,7 @@ final class HostedShard {
   private void open(Map<String, String> founders) {
     close();
     knowsFounders = !founders.isEmpty();
-    Group next = factory.create(id, founders);
+    Group next = creation.apply(founders);
     String why = null;
     try {
       if (next.start() instanceof LogStart.Refused(String reason)) {
@@ -196,7 +212,7 @@ final class HostedShard {
     starting = false;
     close();
     try {
-      factory.folders().delete(id);
+      folders.delete(id);
       gone = true;
       LOG.info("removed the files of shard {}, which has ended or goes on without them", id);
     } catch (IOException e) {

@@ -180,7 +180,16 @@ final class ShardHost implements ShardGroups {
 
   private HostedShard host(long id) {
     return shards.computeIfAbsent(
-        id, _ -> new HostedShard(id, nodeId, factory, slow, System::nanoTime));
+        id,
+        _ ->
+            new HostedShard(
+                id,
+                nodeId,
+                factory.folders(),
+                founders -> factory.create(id, founders),
+                factory.dismissalFrom(id)::isConfirmedBy,
+                slow,
+                System::nanoTime));
   }
 
   private void hostWanted(ShardMap table) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -132,6 +133,20 @@ final class ShardMembersIT {
         ShardAdmin.CHANGE,
         text,
         () -> cluster.nodes().stream().anyMatch(node -> node.log().contains(text)));
+  }
+
+  @Test
+  void aKeptRangeHasItsOwnQuota() throws IOException {
+    String kept = "{\"prefix\":\"small-\",\"quota_bytes\":100000,\"own_shard\":true}";
+    admin.awaitStage(admin.begin("POST", "/together", kept).number("id"), "serving");
+    String large = "x".repeat(200_000);
+    for (ClusterNode node : cluster.nodes()) {
+      Await.until(
+          ClusterProcesses.AGREEMENT,
+          node + " refuses",
+          () -> node.client().put("small-" + UUID.randomUUID(), large).code().equals("store_full"));
+    }
+    assertEquals(201, admin.node().client().put("unlimited", large).status());
   }
 
   @Test

@@ -1,121 +1,193 @@
 package io.raftkv.bootstrap.node;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.ArgumentMatchers.anyLong;
-import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
-import static org.mockito.Mockito.doReturn;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.verify;
-import static org.mockito.Mockito.when;
 
-import io.raftkv.adapters.raft.Dismissal;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.adapters.raft.NetworkOptions;
+import io.raftkv.adapters.raft.PeerNetwork;
+import io.raftkv.adapters.raft.RaftGroup;
+import io.raftkv.adapters.raft.RaftOptions;
+import io.raftkv.adapters.raft.StartMode;
+import io.raftkv.adapters.storage.cache.NoPointReadCache;
+import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.port.LogStart;
-import io.raftkv.application.port.ReplicatedLog;
+import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.port.Replication;
+import io.raftkv.application.service.CommitOptions;
+import io.raftkv.bootstrap.health.DiskPace;
+import io.raftkv.bootstrap.metrics.RaftMeters;
+import io.raftkv.bootstrap.metrics.WalMeters;
+import io.raftkv.bootstrap.metrics.WatchMeters;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.state.Retention;
+import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A replica keeps its files while its group may count on them, and never votes after a loss. */
 final class HostedShardTest {
-  private static final Map<String, String> HERE = Map.of("n1", "a:1", "n2", "b:1");
-  private static final Shard NEW = new Shard(1, KeyRange.ALL, Shard.Stage.FILLING, 0, 0, HERE);
-  private static final Shard SERVING = NEW.withAttempt(1).in(Shard.Stage.SERVING, 0);
+  private static final Duration SECOND = Duration.ofSeconds(1);
 
-  private final GroupFactory factory = mock();
-  private final Dismissal dismissal = mock();
-  private final Group group = mock(Group.class, RETURNS_DEEP_STUBS);
+  private final int port = LoopbackPort.next();
+  private final String absent = "127.0.0.1:" + LoopbackPort.next();
+  private final Shard forming =
+      new Shard(
+          1,
+          KeyRange.ALL,
+          Shard.Stage.FILLING,
+          0,
+          0,
+          Map.of("n1", "127.0.0.1:" + port, "n2", absent));
+  private final Shard serving = forming.withAttempt(1).in(Shard.Stage.SERVING, 0);
+  private final PeerNetwork network =
+      new PeerNetwork(
+          new NetworkOptions("n1", "1", "127.0.0.1:" + port, "127.0.0.1", port, null), () -> null);
+  private final ScheduledExecutorService watching = Executors.newSingleThreadScheduledExecutor();
   private ShardFolders folders;
   private HostedShard hosted;
+  private boolean dismissed;
   private long nanos;
 
   @BeforeEach
-  void host(@TempDir Path folder) throws IOException {
+  void begin(@TempDir Path folder) {
     folders = new ShardFolders(folder, folder.resolve("raft"));
-    when(factory.folders()).thenReturn(folders);
-    when(factory.dismissalFrom(1)).thenReturn(dismissal);
-    when(factory.create(anyLong(), any())).thenReturn(group);
-    doReturn(new LogStart.Ready(0, 0, 0, 0)).when(group).start();
-    ReplicatedLog log = mock();
-    when(group.replication().log()).thenReturn(log);
-    hosted = new HostedShard(1, "n1", factory, Runnable::run, () -> nanos);
+    hosted = host();
   }
 
-  private void resume() throws IOException {
-    Files.createDirectories(folders.data(1));
-    Files.createFile(MemberSnapshots.memberFile(folders.data(1)));
-    hosted.resume();
+  @AfterEach
+  void end() {
+    hosted.stop();
+    network.close();
+    watching.shutdown();
+  }
+
+  private HostedShard host() {
+    return new HostedShard(
+        1, "n1", folders, this::create, _ -> dismissed, Runnable::run, () -> nanos);
+  }
+
+  private Group create(Map<String, String> founders) {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    WalMeters meters = new WalMeters(registry, new DiskPace());
+    RaftOptions raft =
+        new RaftOptions(
+            "shard-1",
+            folders.log(1),
+            MemberSnapshots.memberFile(folders.data(1)),
+            founders.isEmpty() ? new StartMode.Join() : new StartMode.CreateTogether(founders),
+            SECOND,
+            SECOND.multipliedBy(2),
+            SECOND,
+            1 << 20);
+    return new Group(
+        new GroupOptions(
+            new Retention(100, 1 << 20),
+            new CommitOptions(true, 10, 1 << 10, Duration.ZERO, 100, 1 << 20, SECOND),
+            1 << 20),
+        _ ->
+            new RaftGroup(
+                raft,
+                network,
+                new MemberSnapshots(folders.data(1), 1_000, meters),
+                new StorageBatchCodec(),
+                RaftMeters.ofShard(registry, meters),
+                InstantSource.system()),
+        new NoPointReadCache(),
+        InstantSource.system(),
+        watching,
+        new WatchMeters(registry));
+  }
+
+  private void createAndStop() {
+    hosted.look(forming, true);
+    hosted.stop();
+    hosted = host();
   }
 
   private void lookLater(@Nullable Shard shard) {
-    nanos += Duration.ofSeconds(4).toNanos();
+    nanos += 4 * SECOND.toNanos();
     hosted.look(shard, false);
+  }
+
+  private Replication replication() {
+    return Objects.requireNonNull(hosted.group()).replication();
   }
 
   @Test
   void aNodeThatMayHaveLostFilesWaitsToBeAdmitted() {
-    lookLater(NEW);
-    verify(factory).create(1, Map.of());
+    lookLater(forming);
+    assertFalse(folders.hasMember(1));
+    assertEquals(Refusal.RECOVERING, replication().log().obstacle());
   }
 
   @Test
-  void aFounderThatRestartsLearnsTheOtherFoundersAgain() throws IOException {
-    resume();
-    lookLater(NEW);
-    lookLater(NEW);
-    verify(factory).create(1, HERE);
+  void aFounderThatRestartsLearnsTheOtherFoundersAgain() {
+    createAndStop();
+    hosted.resume();
+    lookLater(forming);
+    assertEquals(2, replication().cluster().lastReported().size());
   }
 
   @Test
-  void theTableAloneDoesNotDeleteAReplica() throws IOException {
-    Shard elsewhere = SERVING.on(Map.of("n2", "b:1"));
-    resume();
+  void theTableAloneDoesNotDeleteAReplica() {
+    Shard elsewhere = serving.on(Map.of("n2", absent));
+    hosted.look(forming, true);
     lookLater(elsewhere);
     assertNotNull(hosted.group());
-    when(dismissal.isConfirmedBy(any())).thenReturn(true);
+    dismissed = true;
     lookLater(elsewhere);
     assertFalse(folders.hasMember(1));
   }
 
   @Test
   void filesThatDoNotOpenStayUntilTheGroupGoesOnWithoutThem() throws IOException {
-    doReturn(new LogStart.Refused("damaged")).when(group).start();
-    resume();
-    lookLater(SERVING);
+    createAndStop();
+    Files.writeString(MemberSnapshots.memberFile(folders.data(1)), "damaged");
+    hosted.resume();
+    lookLater(serving);
     assertTrue(folders.hasMember(1));
     assertFalse(hosted.isStarting());
-    when(dismissal.isConfirmedBy(any())).thenReturn(true);
-    lookLater(SERVING);
+    dismissed = true;
+    lookLater(serving);
     assertTrue(hosted.isGone());
   }
 
   @Test
   void theFilesOfAnEndedShardGoWithItsRow() throws IOException {
-    resume();
-    lookLater(SERVING.in(Shard.Stage.ENDED, 0));
+    hosted.look(forming, true);
+    lookLater(serving.in(Shard.Stage.ENDED, 0));
     assertTrue(folders.hasMember(1));
     lookLater(null);
-    assertFalse(Files.exists(folders.data(1)));
+    assertEquals(Set.of(), folders.recover());
   }
 
   @Test
-  void aShardWithoutALeaderDelaysReadinessOnlyBriefly() throws IOException {
-    resume();
-    lookLater(SERVING);
+  void aShardWithoutALeaderDelaysReadinessOnlyBriefly() {
+    createAndStop();
+    hosted.resume();
+    lookLater(serving);
     assertTrue(hosted.isStarting());
-    lookLater(SERVING);
+    lookLater(serving);
     assertFalse(hosted.isStarting());
   }
 }
