@@ -1,7 +1,6 @@
 package io.raftkv.testkit;
 
 import io.raftkv.application.api.Shards;
-import io.raftkv.domain.key.KeyRange;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -9,11 +8,17 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** Shards that give the replies of the test, and record the requests. */
 public final class ScriptedShards implements Shards {
-  /** The requests, each as a word with its argument. */
-  public final Queue<String> asked = new ConcurrentLinkedQueue<>();
+  /** The requests, oldest first. */
+  public final Queue<Request> asked = new ConcurrentLinkedQueue<>();
 
   /** The groups that are listed. */
   public volatile List<View> views = List.of();
+
+  /** The nodes that are listed. */
+  public volatile List<Host> hosts = List.of();
+
+  /** The ranges that are listed as kept together. */
+  public volatile List<Kept> kept = List.of();
 
   /** The reply to each change. */
   public volatile Reply answer = new Reply.Begun(3);
@@ -27,14 +32,18 @@ public final class ScriptedShards implements Shards {
   }
 
   @Override
-  public CompletableFuture<Reply> split(KeyRange range) {
-    asked.add("split " + range);
-    return CompletableFuture.completedFuture(answer);
+  public List<Host> hosts() {
+    return hosts;
   }
 
   @Override
-  public CompletableFuture<Reply> merge(long id) {
-    asked.add("merge " + id);
+  public List<Kept> kept() {
+    return kept;
+  }
+
+  @Override
+  public CompletableFuture<Reply> change(Request request) {
+    asked.add(request);
     return CompletableFuture.completedFuture(answer);
   }
 }

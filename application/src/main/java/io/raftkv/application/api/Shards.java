@@ -15,44 +15,95 @@ import org.jspecify.annotations.Nullable;
  */
 public interface Shards {
   /** The shards of a server without peers, which has none. */
-  Shards ALONE =
-      new Shards() {
-        private static final Reply REFUSED =
-            new Reply.Failed(
-                new ChangeReply.Refused(
-                    "standalone",
-                    "a server without peers has no shards: they spread work over the nodes of a"
-                        + " cluster"));
+  Shards ALONE = new NoShards();
 
-        @Override
-        public List<View> list() {
-          return List.of();
-        }
-
-        @Override
-        public CompletableFuture<Reply> split(KeyRange range) {
-          return CompletableFuture.completedFuture(REFUSED);
-        }
-
-        @Override
-        public CompletableFuture<Reply> merge(long id) {
-          return CompletableFuture.completedFuture(REFUSED);
-        }
-      };
-
-  /** The greatest number of shards. */
-  int SHARDS_MAX = 50;
+  /** The greatest number of shards that have keys. */
+  int SHARDS_MAX = 500;
 
   /** Returns the first group and all shards, by ascending id, as this node knows them. */
   List<View> list();
 
-  /**
-   * Gives the keys of the range a group of their own. They stay readable and writable meanwhile.
-   */
-  CompletableFuture<Reply> split(KeyRange range);
+  /** Returns the nodes of the cluster with their part of the shards, by ascending id. */
+  List<Host> hosts();
 
-  /** Returns the keys of a shard to the first group. */
-  CompletableFuture<Reply> merge(long id);
+  /** Returns the ranges that no split may cut. */
+  List<Kept> kept();
+
+  /** Begins a change. The keys stay readable and writable meanwhile. */
+  CompletableFuture<Reply> change(Request request);
+
+  /** A change that an operator asks for. */
+  sealed interface Request {}
+
+  /** Gives a range a shard of its own. One group must have all its keys. */
+  record Split(KeyRange range) implements Request {}
+
+  /** Gives about half of a group's memory to a new shard. */
+  record Halve(long id) implements Request {}
+
+  /** Gives the keys of a shard to a neighbour, or with 0 to the first group. */
+  record Merge(long id, long into) implements Request {}
+
+  /** Moves a replica to another node. If {@code to} is null, the cluster chooses the node. */
+  record MoveReplica(long id, String from, @Nullable String to) implements Request {}
+
+  /** Begins the next few moves that even out the nodes, or that empty the node {@code drain}. */
+  record Balance(@Nullable String drain) implements Request {}
+
+  /**
+   * Keeps a range in one group.
+   *
+   * @param quotaBytes the memory that the keys may use; 0 for no limit of their own
+   * @param ownShard whether the range gets a shard of its own even without a quota
+   */
+  record KeepTogether(KeyRange range, long quotaBytes, boolean ownShard) implements Request {}
+
+  /** Ends a {@link KeepTogether} of exactly this range, and its quota. */
+  record LetSplit(KeyRange range) implements Request {}
+
+  /**
+   * A range that is kept together.
+   *
+   * @param shard the group that has the keys
+   * @param ownShard whether that group has no other keys. The quota counts only then
+   */
+  record Kept(KeyRange range, long quotaBytes, long shard, boolean ownShard) {}
+
+  /**
+   * A node and its part of the shards.
+   *
+   * @param zone empty if the node names none, or has not told it
+   * @param replicas the number of shards with keys that the node is to have
+   * @param leaders the number of those that the node leads
+   * @param memoryBytes what the keys of these shards and of the first group take in memory
+   */
+  record Host(
+      String id, String zone, boolean answers, int replicas, int leaders, long memoryBytes) {}
+
+  /**
+   * The origin, load and health of a group.
+   *
+   * @param partner the group from which the keys came, or to which they go
+   * @param automatic whether the cluster made the shard by itself
+   * @param members the nodes that vote in the group now, in ascending order
+   * @param missing how many more working replicas the group should have
+   * @param quotaBytes the shard's own limit of memory; 0 if it has none
+   */
+  record Detail(
+      long partner,
+      boolean automatic,
+      List<String> members,
+      int missing,
+      long requestsPerSecond,
+      long quotaBytes) {
+    /** The detail of a group of which nothing is known. */
+    public static final Detail NONE = new Detail(0, false, List.of(), 0, 0, 0);
+
+    /** Keeps its own copy of the list. */
+    public Detail {
+      members = List.copyOf(members);
+    }
+  }
 
   /**
    * A group of keys.
@@ -74,7 +125,8 @@ public interface Shards {
       long memoryBytes,
       long revision,
       @Nullable String leader,
-      List<String> nodes) {
+      List<String> nodes,
+      Detail detail) {
     /** Keeps its own copy of the list. */
     public View {
       nodes = List.copyOf(nodes);
@@ -83,7 +135,19 @@ public interface Shards {
 
   /** The reply to a change of the shards. */
   sealed interface Reply {
-    /** The keys of this shard begin to move. */
+    /**
+     * These replicas begin to move.
+     *
+     * @param waiting the number of shards that were changing already, so that more moves may follow
+     */
+    record Moves(List<MoveReplica> moves, int waiting) implements Reply {
+      /** Keeps its own copy of the list. */
+      public Moves {
+        moves = List.copyOf(moves);
+      }
+    }
+
+    /** The table has the change of this group. Keys or replicas may still have to move. */
     record Begun(long id) implements Reply {}
 
     /** The change was not made, or perhaps not. It is never {@code Done}. */

@@ -1,112 +1,280 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.Cluster.Member;
+import io.raftkv.application.shard.Layout.Node;
 import io.raftkv.domain.shard.Shard;
-import java.util.ArrayList;
+import io.raftkv.domain.shard.ShardStep;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the nodes for shards. Each shard is on the same number of nodes, and each node has about
- * as many shards as the others.
+ * Chooses the nodes for shards. The replicas of a shard go to different zones first. Then the nodes
+ * get about equal numbers of shards and equal memory.
  *
- * @param nodes the members of the cluster
- * @param shards the table of shards
- * @param replicas the number of nodes that are to have a shard, if there are so many
- * @param isLost whether a node has been silent for so long that others must take its place
+ * <p>An object counts its own choices, so that several in a row do not all go to one node. It has
+ * no clock and changes nothing else. For one thread.
  */
-record Placement(List<Member> nodes, List<Shard> shards, int replicas, Predicate<String> isLost) {
-  /** Returns the nodes for a new shard, as addresses by name. */
-  Map<String, String> ofNew() {
-    return filled(Map.of());
-  }
+final class Placement {
+  /** The part of a node's quota that replicas and merges may fill. */
+  private static final double FULL = 0.9;
 
-  /** Returns the nodes that the shard is to have. They are the same as now if all is well. */
-  Map<String, String> of(Shard shard) {
-    Map<String, String> kept = new TreeMap<>();
-    Map<String, String> lost = new TreeMap<>();
-    for (Member node : nodes) {
-      if (shard.replicas().containsKey(node.id())) {
-        (isLost.test(node.id()) ? lost : kept).put(node.id(), node.address());
-      }
-    }
-    Map<String, String> next = filled(kept);
-    for (Map.Entry<String, String> node : lost.entrySet()) {
-      if (next.size() < replicas) { // nobody can take its place
-        next.put(node.getKey(), node.getValue());
-      }
-    }
-    while (next.size() > replicas) {
-      next.remove(fullest(next));
-    }
-    return next;
-  }
+  /**
+   * Memory counts in average shards, but at least in this unit: small differences are no reason to
+   * move.
+   */
+  private static final long UNIT_BYTES_MIN = 4 << 20;
 
-  /** Adds the nodes with the fewest shards until there are enough. */
-  private Map<String, String> filled(Map<String, String> kept) {
-    Map<String, String> next = new TreeMap<>(kept);
-    Map<String, Integer> load = load();
-    List<Member> free = new ArrayList<>(nodes);
-    free.removeIf(node -> !node.answers() || next.containsKey(node.id()));
-    free.sort(Comparator.comparingInt((Member node) -> load.getOrDefault(node.id(), 0)));
-    for (Member node : free) {
-      if (next.size() < replicas) {
-        next.put(node.id(), node.address());
-      }
-    }
-    return next;
-  }
+  /** The least gain of a move. It keeps replicas from going back and forth as sizes change. */
+  private static final double GAIN_MIN = 0.5;
 
-  private String fullest(Map<String, String> among) {
-    Map<String, Integer> load = load();
-    ToIntFunction<String> shardsOf = id -> load.getOrDefault(id, 0);
-    return among.keySet().stream().max(Comparator.comparingInt(shardsOf)).orElseThrow();
-  }
+  private final Layout layout;
+  private final List<Node> nodes;
+  private final int replicas;
+  private final double unitBytes;
+  private final Map<String, Integer> counts = new HashMap<>();
+  private final Map<String, Long> bytes = new HashMap<>();
+  private final Set<Long> moved = new HashSet<>();
 
-  /** Returns how many shards each node has. */
-  private Map<String, Integer> load() {
-    Map<String, Integer> load = new HashMap<>();
-    for (Shard shard : shards) {
-      if (shard.isLive()) {
-        shard.replicas().keySet().forEach(id -> load.merge(id, 1, Integer::sum));
-      }
+  /** A replica that is to leave one node for another. */
+  record Shift(Shard shard, String from, Node to) {
+    ShardStep.Place step() {
+      Map<String, String> next = new TreeMap<>(shard.replicas());
+      next.remove(from);
+      next.put(to.id(), to.address());
+      return new ShardStep.Place(shard.id(), next);
     }
-    return load;
   }
 
   /**
-   * Returns a shard with other nodes, so that the node with the most shards has one less; null if
-   * none has two more than another.
+   * Starts from the nodes that the table names.
+   *
+   * @param replicas the number of nodes that are to have a shard, if there are so many
    */
-  @Nullable Shard balanced() {
-    Map<String, Integer> load = load();
-    List<Member> well = nodes.stream().filter(Member::answers).toList();
-    Comparator<Member> byLoad =
-        Comparator.comparingInt((Member node) -> load.getOrDefault(node.id(), 0));
-    Member least = well.stream().min(byLoad).orElse(null);
-    Member most = well.stream().max(byLoad).orElse(null);
-    if (least == null
-        || most == null
-        || load.getOrDefault(most.id(), 0) - load.getOrDefault(least.id(), 0) < 2) {
-      return null;
-    }
-    for (Shard shard : shards) {
-      if (shard.stage() == Shard.Stage.SERVING
-          && shard.replicas().containsKey(most.id())
-          && !shard.replicas().containsKey(least.id())) {
-        Map<String, String> next = new LinkedHashMap<>(shard.replicas());
-        next.remove(most.id());
-        next.put(least.id(), least.address());
-        return shard.on(next);
+  Placement(Layout layout, int replicas) {
+    this.layout = layout;
+    this.nodes = layout.nodes();
+    this.replicas = replicas;
+    List<Shard> live = layout.map().live();
+    live.forEach(shard -> shard.replicas().keySet().forEach(node -> count(node, 1, size(shard))));
+    unitBytes =
+        Math.max((double) UNIT_BYTES_MIN, live.stream().mapToLong(this::size).average().orElse(0));
+  }
+
+  private long size(Shard shard) {
+    return layout.group(shard.id()).bytes();
+  }
+
+  private void count(String node, int sign, long size) {
+    counts.merge(node, sign, Integer::sum);
+    bytes.merge(node, sign * size, Long::sum);
+  }
+
+  /** Returns the number of shards with keys that the node is to have. */
+  int shardsOf(String node) {
+    return counts.getOrDefault(node, 0);
+  }
+
+  /** Returns the memory of the node's shards and of the first group. */
+  long bytesOf(String node) {
+    return layout.group(0).bytes() + bytes.getOrDefault(node, 0L);
+  }
+
+  /** Returns whether the node has room for so many more bytes. */
+  boolean fits(Node node, long more) {
+    return more == 0 || (double) (bytesOf(node.id()) + more) <= FULL * node.quotaBytes();
+  }
+
+  /**
+   * Returns a node that has no room for the merge; null if all have. A node of both groups needs
+   * room too, as it has the keys twice for a while.
+   */
+  @Nullable Node tooFullToMerge(Shard shard, long into) {
+    long coming =
+        size(shard)
+            + layout.map().live().stream()
+                .filter(other -> other.stage() == Shard.Stage.RETURNING && other.partner() == into)
+                .mapToLong(this::size)
+                .sum();
+    Shard target = layout.map().find(into);
+    return nodes.stream()
+        .filter(node -> target == null || target.replicas().containsKey(node.id()))
+        .filter(node -> !fits(node, coming))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /**
+   * Returns how much a shard of this size adds to the sum of the squares of all counts and sizes.
+   */
+  private double cost(String node, long size) {
+    return shardsOf(node) + (size / unitBytes) * (bytesOf(node) / unitBytes);
+  }
+
+  /** Returns how many of the other nodes are in the node's zone. */
+  private int crowd(String id, Collection<String> others) {
+    String zone = layout.node(id) instanceof Node node ? node.zone() : "";
+    int crowd = 0;
+    for (String other : others) {
+      if (!zone.isEmpty()
+          && !other.equals(id)
+          && layout.node(other) instanceof Node node
+          && node.zone().equals(zone)) {
+        crowd++;
       }
     }
-    return null;
+    return crowd;
+  }
+
+  private Comparator<String> bestFirst(Collection<String> others, long size) {
+    return Comparator.comparingInt((String id) -> crowd(id, others))
+        .thenComparingDouble(id -> cost(id, size));
+  }
+
+  private @Nullable Node best(Collection<String> others, long size, Predicate<Node> may) {
+    return nodes.stream()
+        .filter(
+            node ->
+                node.answers() && !others.contains(node.id()) && fits(node, size) && may.test(node))
+        .min(
+            Comparator.comparing((Node node) -> !node.isWell())
+                .thenComparing(Node::id, bestFirst(others, size)))
+        .orElse(null);
+  }
+
+  /**
+   * Returns the nodes for a new shard, as addresses by name; none if less than a quorum answers and
+   * has room.
+   */
+  Map<String, String> ofNew(long size) {
+    Map<String, String> chosen = new TreeMap<>();
+    while (chosen.size() < replicas
+        && best(chosen.keySet(), size, _ -> true) instanceof Node node) {
+      chosen.put(node.id(), node.address());
+      count(node.id(), 1, size);
+    }
+    return 2 * chosen.size() > Math.min(replicas, nodes.size()) ? chosen : Map.of();
+  }
+
+  /**
+   * Returns the shard's nodes after one step of repair. They are the same as now if all is well, or
+   * if nothing can be done.
+   *
+   * @param isLost whether a node has been silent for so long that others must take its place
+   */
+  Map<String, String> repaired(Shard shard, Predicate<String> isLost) {
+    Map<String, String> next = new TreeMap<>();
+    for (String id : shard.replicas().keySet()) {
+      if (layout.node(id) instanceof Node node) {
+        next.put(id, node.address());
+      }
+    }
+    List<String> sound = next.keySet().stream().filter(isLost.negate()).toList();
+    if (next.size() <= replicas && sound.size() < replicas) {
+      // After a move to a node that died, the old replica is still there.
+      Node member = best(sound, 0, node -> layout.holders(shard).contains(node.id()));
+      if ((member != null ? member : best(sound, size(shard), _ -> true)) instanceof Node node) {
+        next.put(node.id(), node.address());
+        count(node.id(), 1, size(shard));
+      }
+    }
+    if (next.size() > replicas) {
+      String worst =
+          Collections.max(
+              next.keySet(),
+              Comparator.comparing((String id) -> isLost.test(id))
+                  .thenComparing(id -> !layout.answers(id))
+                  .thenComparing(bestFirst(sound, size(shard))));
+      next.remove(worst);
+      count(worst, -1, size(shard));
+    }
+    return next;
+  }
+
+  /** Returns the best move of this replica; null if no other node can take it. */
+  @Nullable Shift away(Shard shard, String from) {
+    Node to = best(others(shard, from), size(shard), node -> !node.id().equals(from));
+    return to == null ? null : counted(new Shift(shard, from, to));
+  }
+
+  private static List<String> others(Shard shard, String node) {
+    return shard.replicas().keySet().stream().filter(id -> !id.equals(node)).toList();
+  }
+
+  private Shift counted(Shift shift) {
+    count(shift.from(), -1, size(shift.shard()));
+    count(shift.to().id(), 1, size(shift.shard()));
+    moved.add(shift.shard().id());
+    return shift;
+  }
+
+  /**
+   * Returns the move that evens out zones and nodes the most; null if none is worth it. Each move
+   * lowers the same sum, so the moves come to an end.
+   */
+  @Nullable Shift balance(Predicate<Shard> mayMove, Predicate<String> mayTake) {
+    Shift best = null;
+    int bestZones = 0;
+    double bestGain = GAIN_MIN;
+    for (Shard shard : layout.map().live()) {
+      if (moved.contains(shard.id()) || !mayMove.test(shard) || !layout.isCalm(shard)) {
+        continue;
+      }
+      long size = size(shard);
+      for (String from : shard.replicas().keySet()) {
+        List<String> others = others(shard, from);
+        Node to =
+            best(
+                others,
+                size,
+                node -> node.isWell() && !node.id().equals(from) && mayTake.test(node.id()));
+        if (to == null) {
+          continue;
+        }
+        int zones = crowd(from, others) - crowd(to.id(), others);
+        double gain = cost(from, size) - cost(to.id(), size) - 1 - Math.pow(size / unitBytes, 2);
+        if (zones > bestZones || (zones == bestZones && gain > bestGain)) {
+          best = new Shift(shard, from, to);
+          bestZones = zones;
+          bestGain = gain;
+        }
+      }
+    }
+    return best == null ? null : counted(best);
+  }
+
+  /**
+   * Returns a leadership that the node should pass to one that leads at least two groups less; null
+   * if there is none.
+   */
+  static @Nullable Shift ofLeader(Layout layout, String from, Predicate<Shard> mayMove) {
+    Map<String, Integer> led = layout.leaders();
+    if (layout.group(0).leaderId() instanceof String first) {
+      led.merge(first, 1, Integer::sum);
+    }
+    Shift best = null;
+    int least = led.getOrDefault(from, 0) - 1;
+    for (Shard shard : layout.map().live()) {
+      if (!from.equals(layout.group(shard.id()).leaderId())
+          || !layout.isSettled(shard)
+          || layout.map().isBusy(shard.id())
+          || !mayMove.test(shard)) {
+        continue;
+      }
+      for (String id : shard.replicas().keySet()) {
+        if (layout.node(id) instanceof Node to && to.isWell() && led.getOrDefault(id, 0) < least) {
+          best = new Shift(shard, from, to);
+          least = led.getOrDefault(id, 0);
+        }
+      }
+    }
+    return best;
   }
 }

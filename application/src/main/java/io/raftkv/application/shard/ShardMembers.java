@@ -1,17 +1,18 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.Cluster;
+import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.Cluster.Member;
-import io.raftkv.application.api.NodeCondition;
+import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.visit.SurveyReply;
 import io.raftkv.domain.shard.Shard;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,128 +21,153 @@ import org.jspecify.annotations.Nullable;
  * over the nodes. The leader of each group does that for its own. For one thread.
  */
 public final class ShardMembers {
-  /** The time between two transfers by this node, so that a busy cluster calms down between. */
-  private static final Duration TRANSFERS_APART = Duration.ofSeconds(10);
-
   private final ShardGroups groups;
+  private final Duration transfersApart;
   private final LongSupplier nanoTime;
+  private final BiConsumer<ShardPlanner.Kind, String> observer;
   private final Map<Long, CompletableFuture<?>> changes = new HashMap<>();
-  private long transferredNanos;
+  private final Rests<Long> transferred = new Rests<>(Duration.ofMinutes(1));
+  private long spreadNanos;
+
+  /** A node that is to join a group or to leave it. */
+  record Step(Member node, boolean joins) {}
 
   /**
    * Creates an object that looks after the groups of this node.
    *
+   * @param transfersApart the time between two leaderships that this node gives away; 0 for none
    * @param nanoTime a monotonic clock in nanoseconds
+   * @param observer takes each transfer with a line for the operator, on any thread
    */
-  public ShardMembers(ShardGroups groups, LongSupplier nanoTime) {
+  public ShardMembers(
+      ShardGroups groups,
+      Duration transfersApart,
+      LongSupplier nanoTime,
+      BiConsumer<ShardPlanner.Kind, String> observer) {
     this.groups = groups;
+    this.transfersApart = transfersApart;
     this.nanoTime = nanoTime;
-    this.transferredNanos = nanoTime.getAsLong();
+    this.observer = observer;
+    this.spreadNanos = nanoTime.getAsLong();
   }
 
   /** Begins the changes that are due. Does not block. */
   public void look() {
-    List<Member> nodes = groups.first().replication().cluster().lastReported();
-    if (nodes.isEmpty() || groups.first().replication().log().obstacle() != null) {
+    changes.values().removeIf(CompletableFuture::isDone);
+    if (groups.map().all().isEmpty() || groups.first().replication().log().obstacle() != null) {
       return;
     }
-    Map<String, Integer> led = new HashMap<>();
-    led.merge(leaderOf(groups.first()), 1, Integer::sum);
-    List<Cluster> own = new ArrayList<>();
-    for (Shard shard : groups.first().stateMachine().territory().shards()) {
-      Group group = groups.of(shard.id());
-      if (group == null) {
-        SurveyReply.Description distant = groups.distant().survey().description(shard);
-        led.merge(String.valueOf(distant == null ? null : distant.leaderId()), 1, Integer::sum);
-        continue;
-      }
-      led.merge(leaderOf(group), 1, Integer::sum);
-      Cluster cluster = group.replication().cluster();
-      if (cluster.leadership().isLeader()) {
-        own.add(cluster);
-        look(shard, cluster, nodes);
-      }
-    }
-    spread(own, led);
-  }
-
-  private static String leaderOf(Group group) {
-    return String.valueOf(group.replication().cluster().leadership().leaderId());
-  }
-
-  private void look(Shard shard, Cluster cluster, List<Member> nodes) {
-    CompletableFuture<?> before = changes.get(shard.id());
-    if (before == null || before.isDone()) {
-      CompletableFuture<?> change = change(shard, cluster, nodes);
-      if (change == null) {
-        changes.remove(shard.id());
-      } else {
-        changes.put(shard.id(), change);
+    List<Member> nodes = nodes();
+    for (Shard shard : groups.map().all()) {
+      if (!changes.containsKey(shard.id())
+          && led(shard.id()) instanceof Cluster cluster
+          && next(shard.replicas().keySet(), cluster.lastReported(), nodes) != null) {
+        // A stale table would undo the move that made this node a member.
+        changes.put(
+            shard.id(),
+            groups
+                .first()
+                .readGate()
+                .whenReadable(ReadConsistency.LINEARIZABLE)
+                .thenComposeAsync(
+                    reached ->
+                        reached.refusal() == null
+                            ? change(shard.id(), cluster)
+                            : CompletableFuture.allOf(),
+                    groups.waiting()));
       }
     }
+    long now = nanoTime.getAsLong();
+    if (transfersApart.isPositive()
+        && Duration.ofNanos(now - spreadNanos).compareTo(transfersApart) >= 0) {
+      spreadNanos = now;
+      spread(now);
+    }
+  }
+
+  private List<Member> nodes() {
+    return groups.first().replication().cluster().lastReported();
+  }
+
+  private @Nullable Cluster led(long id) {
+    return groups.of(id) instanceof Group group
+            && group.replication().cluster().leadership().isLeader()
+        ? group.replication().cluster()
+        : null;
+  }
+
+  private CompletableFuture<Void> change(long id, Cluster cluster) {
+    if (groups.map().find(id) instanceof Shard shard
+        && next(shard.replicas().keySet(), cluster.lastReported(), nodes())
+            instanceof Step(Member node, boolean joins)) {
+      return CompletableFuture.allOf(
+          joins
+              ? cluster.join(new Cluster.Newcomer(node.id(), node.address()))
+              : cluster.remove(node.id()));
+    }
+    return CompletableFuture.allOf();
   }
 
   /**
-   * Begins one change of the members, or returns null if none is due. A member leaves only after
-   * the one that comes for it has all keys.
+   * Returns the next change of a group's members; null if none is due. A member leaves only after
+   * the one that comes for it has all keys, and only if a quorum of the rest answers.
+   *
+   * @param named the nodes that the table names
+   * @param present the members of the group
+   * @param nodes the members of the cluster
    */
-  private static @Nullable CompletableFuture<?> change(
-      Shard shard, Cluster cluster, List<Member> nodes) {
-    List<Member> present = cluster.lastReported();
+  static @Nullable Step next(Set<String> named, List<Member> present, List<Member> nodes) {
     boolean isComplete = true;
-    for (Member node : nodes) {
-      if (shard.replicas().containsKey(node.id())) {
-        Member member = find(present, node.id());
-        boolean hasNothing = // it is new, or it may have lost its data
-            member == null || (member.answers() && member.matchIndex() == 0);
-        if (hasNothing && node.answers()) {
-          return cluster.join(new Cluster.Newcomer(node.id(), node.address()));
+    Member empty = null; // a node that runs while its replica is silent may have lost its data
+    for (String id : named) {
+      Member node = find(nodes, id);
+      Member member = find(present, id);
+      if (node != null && node.answers()) {
+        if (member == null || !member.voter()) {
+          return new Step(node, true);
         }
-        isComplete &= member != null;
+        empty = member.answers() ? empty : node;
       }
+      isComplete &= node != null && member != null;
     }
     for (Member member : present) {
-      boolean isGone = find(nodes, member.id()) == null;
-      if (isGone || (isComplete && !shard.replicas().containsKey(member.id()))) {
-        return cluster.remove(member.id());
+      boolean isGone = !nodes.isEmpty() && find(nodes, member.id()) == null;
+      boolean isSpare =
+          isComplete && !named.contains(member.id()) && (empty == null || !member.answers());
+      List<Member> rest =
+          present.stream().filter(other -> other.voter() && !other.equals(member)).toList();
+      if ((isGone || isSpare) && 2 * rest.stream().filter(Member::answers).count() > rest.size()) {
+        return new Step(member, false);
       }
     }
-    return null;
+    return empty == null ? null : new Step(empty, true);
   }
 
   private static @Nullable Member find(List<Member> members, String id) {
-    for (Member member : members) {
-      if (member.id().equals(id)) {
-        return member;
-      }
-    }
-    return null;
+    return members.stream().filter(member -> member.id().equals(id)).findFirst().orElse(null);
   }
 
-  /**
-   * Transfers the leadership of a shard to a node that leads fewer of them than this one.
-   *
-   * @param own the groups that this node leads
-   * @param led how many groups each node leads
-   */
-  private void spread(List<Cluster> own, Map<String, Integer> led) {
-    if (nanoTime.getAsLong() - transferredNanos < TRANSFERS_APART.toNanos()) {
-      return;
+  private void spread(long now) {
+    Placement.Shift shift =
+        Placement.ofLeader(
+            groups.distant().survey().layout(),
+            groups.distant().nodeId(),
+            shard -> !changes.containsKey(shard.id()) && transferred.isOver(shard.id(), now));
+    if (shift != null && led(shift.shard().id()) instanceof Cluster cluster) {
+      long id = shift.shard().id();
+      transferred.begin(id, now); // a transfer that fails must not keep the other shards waiting
+      changes.put(
+          id,
+          cluster
+              .transfer(shift.to().id())
+              .thenAccept(
+                  reply -> {
+                    if (reply instanceof ChangeReply.Done(String leader)) {
+                      observer.accept(
+                          ShardPlanner.Kind.LEADER,
+                          "shard " + id + " is led by " + leader + " now, which led fewer groups");
+                    }
+                  }));
     }
-    for (Cluster cluster : own) {
-      int here = led.getOrDefault(cluster.leadership().nodeId(), 0);
-      for (Member member : cluster.lastReported()) {
-        if (isWell(member) && led.getOrDefault(member.id(), 0) + 1 < here) {
-          transferredNanos = nanoTime.getAsLong();
-          var _ = cluster.transfer(member.id());
-          return;
-        }
-      }
-    }
-  }
-
-  private static boolean isWell(Member member) {
-    NodeCondition condition = member.condition();
-    return member.obstacle() == null && condition != null && condition.alarms().isEmpty();
   }
 }

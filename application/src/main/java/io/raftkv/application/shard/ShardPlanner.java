@@ -1,108 +1,153 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.Cluster;
-import io.raftkv.application.api.Cluster.Member;
-import io.raftkv.domain.command.Command;
-import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardStep;
-import java.time.Duration;
-import java.util.HashMap;
+import io.raftkv.application.api.Cluster.ChangeReply;
+import io.raftkv.application.api.Shards.Reply;
+import io.raftkv.application.visit.SurveyReply;
+import io.raftkv.application.visit.VisitReply;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Writes into the table of shards which nodes are to have them. The node that leads the first group
- * does that. It replaces nodes that left the cluster or are lost, and gives new nodes their part.
- * For one thread.
+ * Writes into the table of shards what {@link ReplicaPlans} and {@link RangePlans} decide. The node
+ * that leads the first group does that. For one thread.
  */
 public final class ShardPlanner {
-  private final ShardGroups groups;
-  private final Options options;
-  private final LongSupplier nanoTime;
-  private final Consumer<String> log;
-  private final Map<String, Long> silentNanos = new HashMap<>(); // the last signs of life
-  private @Nullable CompletableFuture<?> change;
-  private long balancedNanos;
+  /** A split is not worth a group if one side gets less than this percentage. */
+  private static final int PERCENT_MIN = 5;
 
-  /**
-   * The rules for the planner.
-   *
-   * @param replicas the number of nodes that are to have a shard, if there are so many
-   * @param lostAfter the silence after which other nodes take the place of one
-   * @param balancesApart the time between two moves that only make the nodes more equal; 0 for no
-   *     such moves
-   */
-  public record Options(int replicas, Duration lostAfter, Duration balancesApart) {}
+  private final ShardGroups groups;
+  private final ShardRules rules;
+  private final ShardTable table;
+  private final LongSupplier nanoTime;
+  private final BiConsumer<Kind, String> observer;
+  private final ReplicaPlans replicas;
+  private final RangePlans ranges;
+  private final Queue<Long> unsplit = new ConcurrentLinkedQueue<>();
+  private CompletableFuture<?> pending = CompletableFuture.allOf();
+
+  /** What the cluster does by itself. */
+  public enum Kind {
+    /** A large or busy group is split. */
+    SPLIT,
+    /** A large or busy group could not be split. */
+    SPLIT_FAILED,
+    /** Two small neighbours merge. */
+    MERGE,
+    /** A replica is replaced, added or dropped. */
+    REPAIR,
+    /** A replica moves to even out nodes or zones. */
+    BALANCE,
+    /** A leadership passes to a node that leads fewer groups. */
+    LEADER
+  }
 
   /**
    * Creates a planner.
    *
    * @param nanoTime a monotonic clock in nanoseconds
-   * @param log takes a line for the operator about each change
+   * @param observer takes each change with a line for the operator, on any thread
    */
   public ShardPlanner(
-      ShardGroups groups, Options options, LongSupplier nanoTime, Consumer<String> log) {
+      ShardGroups groups,
+      ShardRules rules,
+      LongSupplier nanoTime,
+      BiConsumer<Kind, String> observer) {
     this.groups = groups;
-    this.options = options;
+    this.rules = rules;
+    this.table = new ShardTable(groups, rules);
     this.nanoTime = nanoTime;
-    this.log = log;
-    this.balancedNanos = nanoTime.getAsLong();
+    this.observer = observer;
+    this.replicas = new ReplicaPlans(rules, nanoTime.getAsLong());
+    this.ranges = new RangePlans(rules, nanoTime.getAsLong());
   }
 
-  /** Begins the change that is due. Does not block. */
+  /** Begins the changes that are due. Does not block. */
   public void look() {
-    Cluster cluster = groups.first().replication().cluster();
-    if (!cluster.leadership().isLeader()) {
-      silentNanos.clear(); // a new leader has not heard from all nodes yet
+    if (!groups.first().readGate().hasCaughtUp() || !pending.isDone()) {
       return;
     }
-    List<Member> nodes = cluster.lastReported();
+    CompletableFuture<?> ended = pending;
+    pending = CompletableFuture.allOf();
+    var _ = ended.join(); // a fault reaches the caller's log
     long now = nanoTime.getAsLong();
-    for (Member node : nodes) {
-      if (node.answers() || !silentNanos.containsKey(node.id())) {
-        silentNanos.put(node.id(), now);
-      }
+    if (!groups.first().replication().cluster().leadership().isLeader()
+        || (groups.map().all().isEmpty() && !rules.splits())) {
+      replicas.standBy(groups.map(), now);
+      ranges.standBy();
+      return;
     }
-    if (change == null || change.isDone()) {
-      change = next(nodes, now);
+    while (unsplit.poll() instanceof Long id) {
+      ranges.couldNotSplit(id, now);
     }
+    Layout layout = groups.distant().survey().layout();
+    List<Plan> plans = new ArrayList<>(replicas.next(layout, now));
+    if (plans.isEmpty() && ranges.next(layout, now) instanceof Plan plan) {
+      plans.add(plan);
+    }
+    pending =
+        CompletableFuture.allOf(
+            plans.stream().map(this::begin).toArray(CompletableFuture<?>[]::new));
   }
 
-  private boolean isLost(String nodeId, long now) {
-    return now - silentNanos.getOrDefault(nodeId, now) > options.lostAfter().toNanos();
+  private CompletableFuture<?> begin(Plan plan) {
+    return switch (plan) {
+      case Plan.Change(Kind kind, var step, String text) ->
+          table
+              .run(new Orders.Order(List.of(step), null))
+              .thenAccept(
+                  reply -> {
+                    if (reply instanceof Reply.Begun) {
+                      observer.accept(kind, text);
+                    }
+                  });
+      case Plan.Halving halving ->
+          groups
+              .distant()
+              .survey()
+              .half(halving.id(), halving.byWrites())
+              .thenCompose(found -> split(halving, found));
+    };
   }
 
-  private @Nullable CompletableFuture<?> next(List<Member> nodes, long now) {
-    List<Shard> shards = groups.first().stateMachine().territory().shards();
-    Placement placement = new Placement(nodes, shards, options.replicas(), id -> isLost(id, now));
-    for (Shard shard : shards) {
-      Map<String, String> next = placement.of(shard);
-      if (shard.isLive() && shard.attempt() > 0 && !next.equals(shard.replicas())) {
-        return place(shard.on(next));
-      }
+  private CompletableFuture<Void> split(Plan.Halving plan, VisitReply found) {
+    if (found instanceof SurveyReply.Half half && !isWorthIt(plan.id(), half.percent())) {
+      failed(plan, "nearly all of that falls on one key, or on keys that must stay together");
+      return CompletableFuture.allOf();
     }
-    Shard balanced =
-        options.balancesApart().isPositive()
-                && now - balancedNanos > options.balancesApart().toNanos()
-            ? placement.balanced()
-            : null;
-    if (balanced != null) {
-      balancedNanos = now;
-      return place(balanced);
-    }
-    return null;
+    Orders orders = new Orders(groups.distant().survey().layout(), rules, Borders.unbroken(groups));
+    return table
+        .run(orders.halve(plan.id(), found, true))
+        .thenAccept(
+            reply -> {
+              if (reply instanceof Reply.Begun(long id)) {
+                observer.accept(
+                    Kind.SPLIT,
+                    "shard "
+                        + plan.id()
+                        + " gives keys to the new shard "
+                        + id
+                        + ": "
+                        + plan.reason());
+              } else if (reply instanceof Reply.Failed(ChangeReply.Refused(_, String why))) {
+                failed(plan, why);
+              }
+            });
   }
 
-  private CompletableFuture<?> place(Shard shard) {
-    log.accept(
-        "shard " + shard.id() + " is to be on " + String.join(", ", shard.replicas().keySet()));
-    return groups
-        .first()
-        .commit()
-        .submit(new Command.ForShards(new ShardStep.Place(shard.id(), shard.replicas())));
+  private void failed(Plan.Halving plan, String why) {
+    unsplit.add(plan.id());
+    observer.accept(
+        Kind.SPLIT_FAILED,
+        "shard " + plan.id() + " is not split although " + plan.reason() + ": " + why);
+  }
+
+  /** The first group is on all nodes, so it gains even by giving nearly everything away. */
+  private static boolean isWorthIt(long id, int percent) {
+    return id == 0 ? percent > 0 : Math.min(percent, 100 - percent) >= PERCENT_MIN;
   }
 }

@@ -1,40 +1,49 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Cluster.ChangeReply;
+import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.visit.SurveyReply;
+import io.raftkv.application.shard.Orders.Order;
+import io.raftkv.application.visit.SurveyReply.Description;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry.Together;
+import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** Shows and changes the table of shards. The {@link ShardMover} does what the table says. */
+/**
+ * Shows and changes the table of shards. {@link ShardMover} and {@link ShardMembers} do what the
+ * table says.
+ */
 public final class ShardTable implements Shards {
   private final ShardGroups groups;
-  private final int replicas;
+  private final ShardRules rules;
 
-  /**
-   * Creates the use case for the groups of this node.
-   *
-   * @param replicas the number of nodes that are to have a new shard
-   */
-  public ShardTable(ShardGroups groups, int replicas) {
-    this.replicas = replicas;
+  /** Creates the use case for the groups of this node. */
+  public ShardTable(ShardGroups groups, ShardRules rules) {
     this.groups = groups;
+    this.rules = rules;
+  }
+
+  private Survey survey() {
+    return groups.distant().survey();
   }
 
   @Override
   public List<View> list() {
-    SurveyReply.Description first = Survey.describe(groups.first());
+    Layout layout = survey().layout();
+    Description first = layout.group(0);
+    List<String> all = layout.nodes().stream().map(Layout.Node::id).toList();
     List<View> views = new ArrayList<>();
     views.add(
         new View(
@@ -42,71 +51,131 @@ public final class ShardTable implements Shards {
             null,
             null,
             0,
-            first.keys(),
-            first.bytes(),
-            first.revision(),
+            ShardedStatistics.servedKeys(groups.first()),
+            groups.first().stateMachine().bytes(),
+            groups.first().stateMachine().view().revision(),
             first.leaderId(),
-            groups.first().replication().cluster().lastReported().stream()
-                .map(Cluster.Member::id)
-                .sorted()
-                .toList()));
-    groups.first().stateMachine().territory().shards().forEach(shard -> views.add(view(shard)));
+            all,
+            new Detail(
+                0,
+                false,
+                first.members(),
+                (int) all.stream().filter(id -> !layout.answers(id)).count(),
+                first.load(),
+                0)));
+    layout
+        .map()
+        .all()
+        .forEach(shard -> views.add(view(layout, shard, Math.min(rules.replicas(), all.size()))));
     return views;
   }
 
-  private View view(Shard shard) {
-    Group group = groups.of(shard.id());
-    SurveyReply.Description now =
-        group == null ? groups.distant().survey().description(shard) : Survey.describe(group);
+  private View view(Layout layout, Shard shard, int wanted) {
+    Description now = layout.group(shard.id());
+    Group own = groups.of(shard.id());
+    boolean isHere = own != null && layout.holders(shard).contains(groups.distant().nodeId());
+    int working = (int) layout.holders(shard).stream().filter(layout::answers).count();
     return new View(
         shard.id(),
         shard.range(),
         shard.stage(),
         shard.sinceMillis(),
-        now == null ? 0 : now.keys(),
-        now == null ? 0 : now.bytes(),
-        now == null ? 0 : now.revision(),
-        now == null ? null : now.leaderId(),
-        List.copyOf(shard.replicas().keySet()));
+        own != null && isHere ? ShardedStatistics.servedKeys(own) : now.keys(),
+        own != null && isHere ? own.stateMachine().bytes() : now.bytes(),
+        own != null && isHere ? own.stateMachine().view().revision() : now.revision(),
+        now.leaderId(),
+        List.copyOf(shard.replicas().keySet()),
+        new Detail(
+            shard.partner(),
+            shard.automatic(),
+            now.members(),
+            Math.max(0, wanted - working),
+            now.load(),
+            layout.quotaOf(shard)));
   }
 
   @Override
-  public CompletableFuture<Reply> split(KeyRange range) {
-    Cluster cluster = groups.first().replication().cluster();
-    List<Shard> shards = groups.first().stateMachine().territory().shards();
-    if (shards.size() >= SHARDS_MAX) {
-      return CompletableFuture.completedFuture(
-          refused(
-              "too_many_shards",
-              "there are " + SHARDS_MAX + " shards; merge some, and wait until they are gone"));
-    }
-    Map<String, String> members =
-        new Placement(cluster.lastReported(), shards, replicas, _ -> false).ofNew();
-    if (members.isEmpty()) { // nobody would create the group
-      return CompletableFuture.completedFuture(
-          new Reply.Failed(new ChangeReply.Unavailable(Refusal.RECOVERING)));
-    }
-    return change(
-        new ShardStep.Add(range, members),
-        "range_taken",
-        "some of these keys belong to another shard; choose a range between the shards, or merge"
-            + " that shard first");
+  public List<Host> hosts() {
+    Layout layout = survey().layout();
+    Placement placement = new Placement(layout, rules.replicas());
+    Map<String, Integer> led = layout.leaders();
+    return layout.nodes().stream()
+        .map(
+            node ->
+                new Host(
+                    node.id(),
+                    node.zone(),
+                    node.answers(),
+                    placement.shardsOf(node.id()),
+                    led.getOrDefault(node.id(), 0),
+                    placement.bytesOf(node.id())))
+        .toList();
   }
 
   @Override
-  public CompletableFuture<Reply> merge(long id) {
-    boolean exists = Part.live(groups).stream().anyMatch(shard -> shard.id() == id);
-    return exists
-        ? change(
-                new ShardStep.Merge(id, 0),
-                "keys_moving",
-                "the keys are still on their way to shard " + id + "; merge it once it serves them")
-            .thenApply(reply -> reply instanceof Reply.Begun ? new Reply.Begun(id) : reply)
-        : CompletableFuture.completedFuture(
-            refused("no_such_shard", "there is no shard " + id + " with keys"));
+  public List<Kept> kept() {
+    ShardMap map = groups.map();
+    List<Kept> all = new ArrayList<>();
+    for (Together keys : map.together()) {
+      long id = Orders.groupOf(map, keys.range());
+      all.add(
+          new Kept(
+              keys.range(),
+              keys.quotaBytes(),
+              id,
+              map.find(id) instanceof Shard shard && shard.range().equals(keys.range())));
+    }
+    return all;
   }
 
-  private CompletableFuture<Reply> change(ShardStep step, String code, String reason) {
+  @Override
+  public CompletableFuture<Reply> change(Request request) {
+    return survey().withFreshLayout(layout -> change(request, layout), ShardTable::unavailable);
+  }
+
+  private CompletableFuture<Reply> change(Request request, Layout layout) {
+    if (layout.nodes().isEmpty()) {
+      return CompletableFuture.completedFuture(unavailable(Refusal.RECOVERING));
+    }
+    Orders orders = new Orders(layout, rules, Borders.unbroken(groups));
+    return switch (request) {
+      case Split(KeyRange range) -> run(orders.split(range, 0, false));
+      case Halve(long id) ->
+          orders.againstHalving(id) instanceof Order refusal
+              ? run(refusal)
+              : survey().half(id, false).thenCompose(half -> run(orders.halve(id, half, false)));
+      case Merge(long id, long into) -> run(orders.merge(id, into));
+      case MoveReplica move -> run(orders.move(move));
+      case Balance balance ->
+          run(balance.drain() instanceof String node ? orders.drain(node) : orders.balance());
+      case KeepTogether keep -> run(orders.keep(keep));
+      case LetSplit(KeyRange range) -> run(orders.letSplit(range));
+    };
+  }
+
+  /** Submits the steps until one fails. This node's table shows them before the reply comes. */
+  CompletableFuture<Reply> run(Order order) {
+    CompletableFuture<Reply> done = CompletableFuture.completedFuture(new Reply.Begun(0));
+    for (ShardStep step : order.steps()) {
+      done =
+          done.thenCompose(
+              before ->
+                  before instanceof Reply.Failed
+                      ? CompletableFuture.completedFuture(before)
+                      : submit(step, before));
+    }
+    return done.thenCompose(
+        last ->
+            last instanceof Reply.Failed
+                ? CompletableFuture.completedFuture(last)
+                : groups
+                    .first()
+                    .readGate()
+                    .whenReadable(ReadConsistency.LINEARIZABLE)
+                    .thenApply(_ -> Objects.requireNonNullElse(order.reply(), last)));
+  }
+
+  private CompletableFuture<Reply> submit(ShardStep step, Reply before) {
     return groups
         .first()
         .commit()
@@ -115,16 +184,19 @@ public final class ShardTable implements Shards {
             reply ->
                 switch (reply) {
                   case WriteReply.Applied(Outcome.ShardStepDone done) ->
-                      new Reply.Begun(done.number());
-                  case WriteReply.Applied _, WriteReply.Denied _ -> refused(code, reason);
-                  case WriteReply.Refused(var why) ->
-                      new Reply.Failed(new ChangeReply.Unavailable(why));
+                      step instanceof ShardStep.Add ? new Reply.Begun(done.number()) : before;
+                  case WriteReply.Applied _, WriteReply.Denied _ ->
+                      new Reply.Failed(
+                          new ChangeReply.Refused(
+                              "shards_changed",
+                              "another change of the shards came first; list them, and try again"));
+                  case WriteReply.Refused(var why) -> unavailable(why);
                   case WriteReply.Unknown(String why) ->
                       new Reply.Failed(new ChangeReply.Unknown(why));
                 });
   }
 
-  private static Reply refused(String code, String reason) {
-    return new Reply.Failed(new ChangeReply.Refused(code, reason));
+  private static Reply unavailable(Refusal why) {
+    return new Reply.Failed(new ChangeReply.Unavailable(why));
   }
 }

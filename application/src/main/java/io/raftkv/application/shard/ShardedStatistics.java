@@ -4,6 +4,7 @@ import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.visit.SurveyReply;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.state.StateMachine;
 
 /** The statistics of the whole store. */
 public final class ShardedStatistics {
@@ -12,22 +13,25 @@ public final class ShardedStatistics {
   /** Adds up what the groups count. The revision, the index and the hash are the first group's. */
   public static StoreStatistics of(ShardGroups groups) {
     StoreStatistics sum = groups.first().store().statistics();
-    for (Shard shard : Part.live(groups)) {
+    if (!groups.map().live().isEmpty()) {
+      sum = sum.withMoreKeys(servedKeys(groups.first()) - sum.keyCount());
+    }
+    for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
       SurveyReply.Description distant =
           group == null ? groups.distant().survey().description(shard) : null;
       if (distant != null) {
-        sum = sum.withMoreKeys(distant.keys() - copies(groups, shard, distant.keys()));
+        sum = sum.withMoreKeys(distant.keys());
       }
       if (group != null) {
         StoreStatistics more = group.store().statistics();
-        long copies = copies(groups, shard, more.keyCount());
+
         sum =
             new StoreStatistics(
                 sum.gets() + more.gets(),
                 sum.puts() + more.puts(),
                 sum.deletes() + more.deletes(),
-                sum.keyCount() + more.keyCount() - copies,
+                sum.keyCount() + servedKeys(group),
                 sum.memoryBytes() + more.memoryBytes(),
                 sum.quotaBytes() + more.memoryBytes(), // what these use was taken from it
                 sum.revision(),
@@ -39,15 +43,14 @@ public final class ShardedStatistics {
     return sum;
   }
 
-  /** Returns the keys that two groups have, as while keys move and for some seconds after it. */
-  private static long copies(ShardGroups groups, Shard shard, long keys) {
-    return shard.stage() == Shard.Stage.FILLING ? keys : count(groups.first(), shard);
-  }
-
-  private static long count(Group group, Shard shard) {
-    return group
-        .stateMachine()
-        .counter()
-        .count(shard.range(), group.stateMachine().view().revision());
+  /**
+   * Counts a group's keys without the copies that it has during a move and for some seconds after.
+   */
+  static long servedKeys(Group group) {
+    StateMachine state = group.stateMachine();
+    long revision = state.view().revision();
+    return state.territory().held().parts().stream()
+        .mapToLong(range -> state.counter().count(range, revision))
+        .sum();
   }
 }

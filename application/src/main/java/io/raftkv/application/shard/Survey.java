@@ -1,62 +1,266 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.Cluster;
+import io.raftkv.application.api.Cluster.Member;
+import io.raftkv.application.api.Leadership;
+import io.raftkv.application.api.NodeCondition;
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.visit.SurveyReply;
+import io.raftkv.application.visit.SurveyReply.Description;
 import io.raftkv.application.visit.SurveyVisit;
+import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The sizes and leaders of the groups, as far as this node knows them. Thread-safe. */
+/**
+ * The sizes, loads, members and leaders of all groups. It costs one question to each node, however
+ * many shards there are. Thread-safe.
+ */
 public final class Survey {
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  /** The age at which a report no longer tells who leads. */
+  private static final Duration STALE = Duration.ofSeconds(5);
+
   private final ShardGroups groups;
-  private final Map<Long, SurveyReply.Description> descriptions = new ConcurrentHashMap<>();
+  private final Map<String, Heard> reports = new ConcurrentHashMap<>();
+  private final Map<Long, Rates> rates = new ConcurrentHashMap<>();
+  private volatile Map<Long, Description> descriptions = Map.of();
+  private volatile String zone = "";
+  private volatile boolean always;
+
+  private record Heard(SurveyReply.Report report, long askedNanos) {}
+
+  /** The counters of a replica, and their growth in a second, smoothed over about five seconds. */
+  private record Rates(long nanos, long read, long written, double reads, double writes) {
+    Rates then(Rates now) {
+      double seconds = Math.max(1, now.nanos - nanos) / 1e9;
+      double weight = 1 - Math.exp(-seconds / 5);
+      return new Rates(
+          now.nanos,
+          now.read,
+          now.written,
+          reads + weight * (Math.max(0, now.read - read) / seconds - reads),
+          writes + weight * (Math.max(0, now.written - written) / seconds - writes));
+    }
+  }
 
   Survey(ShardGroups groups) {
     this.groups = groups;
   }
 
-  /** Returns what other nodes have told of the group; null if they have told nothing. */
-  SurveyReply.@Nullable Description description(Shard shard) {
+  /**
+   * Takes the settings of this node.
+   *
+   * @param withoutShards whether to ask the other nodes even while there are no shards
+   */
+  public void configure(String ownZone, boolean withoutShards) {
+    zone = ownZone;
+    always = withoutShards;
+  }
+
+  /** Returns what the nodes have told of the group; null if they have told nothing. */
+  @Nullable Description description(Shard shard) {
     return descriptions.get(shard.id());
   }
 
-  /** Asks about the distant groups. Call this method every second. */
+  /** Measures this node's load, and asks the other nodes. Call this method every second. */
   public void look() {
-    ShardMap map = groups.map();
-    descriptions.keySet().removeIf(id -> map.find(id) == null);
-    for (Shard shard : map.all()) {
-      if (groups.of(shard.id()) == null) {
-        var _ =
+    if (!always && groups.map().all().isEmpty()) {
+      rates.clear();
+      return;
+    }
+    Map<Long, Group> own = own();
+    rates.keySet().retainAll(own.keySet());
+    own.forEach(
+        (id, group) -> {
+          StoreStatistics now = group.store().statistics();
+          rates.merge(
+              id,
+              new Rates(System.nanoTime(), now.gets(), now.puts() + now.deletes(), 0, 0),
+              Rates::then);
+        });
+    var _ = refresh();
+  }
+
+  /** Asks all nodes that answer. The future completes when their reports count. */
+  CompletableFuture<Void> refresh() {
+    long now = System.nanoTime();
+    List<CompletableFuture<?>> asked = new ArrayList<>();
+    List<Member> members = members();
+    reports.keySet().retainAll(members.stream().map(Member::id).toList());
+    for (Member node : members) {
+      if (node.answers() && !node.id().equals(groups.distant().nodeId())) {
+        asked.add(
             groups
                 .distant()
-                .ask(shard, new SurveyVisit.Describe(), true)
-                .thenAccept(
-                    reply -> {
-                      if (reply instanceof SurveyReply.Description now) {
-                        descriptions.put(shard.id(), now);
-                      }
-                    });
+                .neighbours()
+                .ask(node.address(), new Visit(0, new SurveyVisit.Describe()), DEADLINE)
+                .thenAccept(reply -> note(node.id(), reply, now)));
       }
     }
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+        .thenRun(this::combine);
+  }
+
+  private void note(String node, VisitReply reply, long askedNanos) {
+    if (reply instanceof SurveyReply.Report report) {
+      reports.merge(
+          node,
+          new Heard(report, askedNanos),
+          (old, next) -> next.askedNanos - old.askedNanos < 0 ? old : next);
+    }
+  }
+
+  private synchronized void combine() {
+    long now = System.nanoTime();
+    note(groups.distant().nodeId(), report(), now);
+    Map<Long, Description> all = new HashMap<>();
+    reports.forEach(
+        (node, heard) -> {
+          boolean isFresh = now - heard.askedNanos < STALE.toNanos();
+          for (Description group : heard.report.groups()) {
+            all.merge(group.id(), isFresh ? group : group.with(null, 0, 0), Survey::combined);
+          }
+        });
+    descriptions = all;
+  }
+
+  /** Believes the newest leader, and adds up the requests that the replicas took. */
+  static Description combined(Description one, Description other) {
+    Comparator<Description> trust =
+        Comparator.comparing((Description group) -> group.leaderId() != null)
+            .thenComparingLong(Description::term)
+            .thenComparing(group -> !group.members().isEmpty())
+            .thenComparingLong(Description::revision);
+    Description best = trust.compare(one, other) >= 0 ? one : other;
+    return best.with(best.leaderId(), one.reads() + other.reads(), one.writes() + other.writes());
+  }
+
+  /** Returns the cluster by this node's own state and the last reports of the others. */
+  Layout layout() {
+    combine();
+    List<Layout.Node> nodes = new ArrayList<>();
+    for (Member member : members()) {
+      Heard heard = reports.get(member.id());
+      NodeCondition condition = member.condition();
+      nodes.add(
+          new Layout.Node(
+              member.id(),
+              member.address(),
+              heard == null ? "" : heard.report.zone(),
+              member.answers(),
+              member.answers()
+                  && member.obstacle() == null
+                  && (condition == null || condition.alarms().isEmpty()),
+              heard == null ? Long.MAX_VALUE : heard.report.quotaBytes()));
+    }
+    return new Layout(nodes, groups.map(), descriptions);
+  }
+
+  /**
+   * Passes on a layout that has all acknowledged changes of the table, or the reason why there is
+   * none.
+   */
+  <T> CompletableFuture<T> withFreshLayout(
+      Function<Layout, CompletableFuture<T>> then, Function<Refusal, T> otherwise) {
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached ->
+                reached.refusal() instanceof Refusal why
+                    ? CompletableFuture.completedFuture(otherwise.apply(why))
+                    : refresh().thenComposeAsync(_ -> then.apply(layout()), groups.waiting()));
+  }
+
+  private List<Member> members() {
+    return groups.first().replication().cluster().lastReported();
+  }
+
+  /** Asks a replica of the group for a {@link SurveyReply.Half}. */
+  CompletableFuture<VisitReply> half(long id, boolean byWrites) {
+    Shard shard = groups.map().find(id);
+    Group group = id == 0 ? groups.first() : groups.of(id);
+    if (group != null && (id == 0 || Part.isReady(group))) {
+      return half(group, byWrites);
+    }
+    return shard == null
+        ? CompletableFuture.completedFuture(new VisitReply.Absent())
+        : groups.distant().ask(shard, new SurveyVisit.FindHalf(byWrites), false);
+  }
+
+  private CompletableFuture<VisitReply> half(Group group, boolean byWrites) {
+    return group
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenApplyAsync(
+            reached ->
+                reached.refusal() != null
+                    ? new VisitReply.Absent()
+                    : Borders.half(group.stateMachine(), Borders.unbroken(groups), byWrites),
+            task -> Thread.ofPlatform().name("raftkv-halving").daemon().start(task));
   }
 
   /** Answers another node. */
   CompletableFuture<VisitReply> answer(LocalPlace place, SurveyVisit question) {
     return switch (question) {
-      case SurveyVisit.Describe _ -> CompletableFuture.completedFuture(describe(place.group()));
+      case SurveyVisit.Describe _ -> CompletableFuture.completedFuture(report());
+      case SurveyVisit.FindHalf(boolean byWrites) -> half(place.group(), byWrites);
     };
   }
 
-  static SurveyReply.Description describe(Group group) {
-    return new SurveyReply.Description(
-        group.stateMachine().view().keys(),
+  private Map<Long, Group> own() {
+    Map<Long, Group> own = new HashMap<>(Map.of(0L, groups.first()));
+    for (Shard shard : groups.map().all()) {
+      if (groups.of(shard.id()) instanceof Group group) {
+        own.put(shard.id(), group);
+      }
+    }
+    return own;
+  }
+
+  private SurveyReply.Report report() {
+    List<Description> all = new ArrayList<>();
+    own().forEach((id, group) -> all.add(describe(id, group)));
+    long left = groups.first().store().statistics().quotaBytes(); // what the shards leave
+    long taken = all.stream().filter(group -> group.id() != 0).mapToLong(Description::bytes).sum();
+    return new SurveyReply.Report(zone, Math.max(left, left + taken), all);
+  }
+
+  private Description describe(long id, Group group) {
+    Cluster cluster = group.replication().cluster();
+    Leadership leadership = cluster.leadership();
+    Rates rate = rates.get(id);
+    return new Description(
+        id,
+        ShardedStatistics.servedKeys(group),
         group.stateMachine().bytes(),
         group.stateMachine().view().revision(),
-        group.replication().cluster().leadership().leaderId());
+        leadership.term(),
+        leadership.leaderId(),
+        id == 0 || leadership.isLeader()
+            ? cluster.lastReported().stream()
+                .filter(Member::voter)
+                .map(Member::id)
+                .sorted()
+                .toList()
+            : List.of(),
+        rate == null ? 0 : Math.round(rate.reads),
+        rate == null ? 0 : Math.round(rate.writes));
   }
 }

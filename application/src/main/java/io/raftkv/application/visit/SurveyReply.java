@@ -1,14 +1,64 @@
 package io.raftkv.application.visit;
 
+import io.raftkv.domain.key.KeyRange;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The answer to a {@link SurveyVisit}. */
 public sealed interface SurveyReply extends VisitReply {
   /**
-   * Describes the group.
+   * Describes a node.
    *
-   * @param leaderId the node that leads it; null while there is none
+   * @param zone empty if the node names none
+   * @param quotaBytes the memory that all its groups together may use
    */
-  record Description(long keys, long bytes, long revision, @Nullable String leaderId)
-      implements SurveyReply {}
+  record Report(String zone, long quotaBytes, List<Description> groups) implements SurveyReply {
+    /** Keeps its own copy of the list. */
+    public Report {
+      groups = List.copyOf(groups);
+    }
+  }
+
+  /**
+   * The range for a new shard.
+   *
+   * @param range null if the group cannot be split
+   * @param percent the range's part of the group's memory or writes
+   */
+  record Half(@Nullable KeyRange range, int percent) implements SurveyReply {}
+
+  /**
+   * Describes a group.
+   *
+   * @param keys the keys that the group serves, without copies of those that move
+   * @param leaderId the node that leads it; null while there is none
+   * @param members the nodes that vote, in ascending order
+   * @param reads the keys read in a second
+   * @param writes the keys written in a second
+   */
+  record Description(
+      long id,
+      long keys,
+      long bytes,
+      long revision,
+      long term,
+      @Nullable String leaderId,
+      List<String> members,
+      long reads,
+      long writes) {
+    /** Keeps its own copy of the list. */
+    public Description {
+      members = List.copyOf(members);
+    }
+
+    /** Returns the keys read and written in a second. */
+    public long load() {
+      return reads + writes;
+    }
+
+    /** Returns the same group with another leader and load. */
+    public Description with(@Nullable String leader, long allReads, long allWrites) {
+      return new Description(id, keys, bytes, revision, term, leader, members, allReads, allWrites);
+    }
+  }
 }

@@ -2,6 +2,13 @@ package io.raftkv.application.visit;
 
 /** A question about the size and the state of a group. */
 public sealed interface SurveyVisit extends Visit.Question {
-  /** Asks for the size and the leader of the group. */
+  /** Asks a node about itself and all its groups. */
   record Describe() implements SurveyVisit {}
+
+  /**
+   * Asks for the range that would take half of the group to a new shard.
+   *
+   * @param byWrites whether to halve the recent writes instead of the memory
+   */
+  record FindHalf(boolean byWrites) implements SurveyVisit {}
 }

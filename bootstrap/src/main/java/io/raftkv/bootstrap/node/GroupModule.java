@@ -2,7 +2,6 @@ package io.raftkv.bootstrap.node;
 
 import dagger.Module;
 import dagger.Provides;
-import io.raftkv.application.api.Cluster;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.ReadBarrier;
@@ -33,11 +32,6 @@ interface GroupModule {
   @Provides
   static Replication replication(Group group) {
     return group.replication();
-  }
-
-  @Provides
-  static Cluster cluster(Group group) {
-    return group.replication().cluster();
   }
 
   @Provides

@@ -1,14 +1,18 @@
 package io.raftkv.bootstrap.node;
 
+import dagger.Lazy;
 import dagger.Module;
 import dagger.Provides;
 import io.raftkv.adapters.storage.member.TemporarySnapshots;
 import io.raftkv.application.access.Stores;
+import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.Snapshots;
+import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.ShardMover;
-import io.raftkv.application.shard.ShardPlanner;
+import io.raftkv.application.shard.ShardRules;
 import io.raftkv.application.shard.ShardTable;
+import io.raftkv.application.shard.ShardedCluster;
 import io.raftkv.application.shard.ShardedSnapshots;
 import io.raftkv.application.shard.ShardedStores;
 import io.raftkv.application.shard.ShardedWatches;
@@ -36,29 +40,38 @@ final class ShardModule {
 
   @Provides
   @Singleton
-  static ShardPlanner planner(ShardHost groups, Configuration configuration) {
-    return new ShardPlanner(
-        groups,
-        new ShardPlanner.Options(
-            configuration.value(ShardSettings.REPLICAS).intValue(),
-            configuration.value(ShardSettings.REPLACE_AFTER),
-            configuration.value(ShardSettings.BALANCE_EVERY)),
-        System::nanoTime,
-        LogManager.getLogger(ShardPlanner.class)::info);
+  static ShardRules rules(Configuration configuration) {
+    return new ShardRules(
+        configuration.value(ShardSettings.REPLICAS).intValue(),
+        configuration.value(ShardSettings.MOVES_AT_ONCE).intValue(),
+        configuration.value(ShardSettings.REPLACE_AFTER),
+        configuration.value(ShardSettings.BALANCE_EVERY),
+        configuration.value(ShardSettings.SPLIT_BYTES),
+        configuration.value(ShardSettings.SPLIT_LOAD),
+        configuration.value(ShardSettings.MERGE_AFTER));
   }
 
   @Provides
-  static Shards shards(ShardHost groups, Configuration configuration) {
+  static Cluster cluster(Group first, Lazy<ShardHost> groups) {
+    return new ShardedCluster(first.replication().cluster(), groups::get);
+  }
+
+  @Provides
+  @Singleton
+  static ShardedStores shardedStores(ShardHost groups) {
+    return new ShardedStores(groups);
+  }
+
+  @Provides
+  static Shards shards(ShardHost groups, ShardRules rules, Configuration configuration) {
     return configuration.value(Settings.RAFT_ENABLED)
-        ? new ShardTable(groups, configuration.value(ShardSettings.REPLICAS).intValue())
+        ? new ShardTable(groups, rules)
         : Shards.ALONE;
   }
 
   @Provides
-  static Stores stores(ShardHost groups, Configuration configuration) {
-    return configuration.value(Settings.RAFT_ENABLED)
-        ? new ShardedStores(groups)
-        : groups.first().store()::forCaller;
+  static Stores stores(ShardHost groups, ShardedStores sharded, Configuration configuration) {
+    return configuration.value(Settings.RAFT_ENABLED) ? sharded : groups.first().store()::forCaller;
   }
 
   @Provides

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.node;
 
+import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.backup.BackupSchedule;
@@ -8,9 +9,7 @@ import io.raftkv.application.service.LeaseClock;
 import io.raftkv.application.shard.ClaimRecovery;
 import io.raftkv.application.shard.DirectorySpread;
 import io.raftkv.application.shard.LeaseCopies;
-import io.raftkv.application.shard.ShardMembers;
 import io.raftkv.application.shard.ShardMover;
-import io.raftkv.application.shard.ShardPlanner;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.health.DiskWatch;
@@ -56,7 +55,7 @@ final class Ticks {
   private final Group group;
   private final ShardHost shards;
   private final ShardMover mover;
-  private final ShardPlanner planner;
+  private final Lazy<ShardUpkeep> shardUpkeep;
   private final NodeState status;
   private final AccessUpkeep upkeep;
   private final HealthWatch health;
@@ -71,6 +70,7 @@ final class Ticks {
   private final ScheduledExecutorService backups = thread("raftkv-backups");
   private final ScheduledExecutorService opening = thread("raftkv-shards");
   private final ScheduledExecutorService moving = thread("raftkv-moves");
+  private final ScheduledExecutorService planning = thread("raftkv-planning");
 
   @Inject
   Ticks(
@@ -79,7 +79,7 @@ final class Ticks {
       Group group,
       ShardHost shards,
       ShardMover mover,
-      ShardPlanner planner,
+      Lazy<ShardUpkeep> shardUpkeep,
       NodeState status,
       AccessUpkeep upkeep,
       HealthWatch health,
@@ -93,7 +93,7 @@ final class Ticks {
     this.group = group;
     this.shards = shards;
     this.mover = mover;
-    this.planner = planner;
+    this.shardUpkeep = shardUpkeep;
     this.status = status;
     this.upkeep = upkeep;
     this.health = health;
@@ -152,9 +152,7 @@ final class Ticks {
     every(SHARDS, moving, this::moveKeys);
     every(SHARDS, new LeaseCopies(shards)::endOrphans);
     every(SHARDS, new DirectorySpread(shards)::lookAfterOwn);
-    every(MEMBERS, new ShardMembers(shards, System::nanoTime)::look);
-    every(MEMBERS, planner::look);
-    every(MEMBERS, shards.distant().survey()::look);
+    shardUpkeep.get().tasks().forEach(task -> every(MEMBERS, planning, task));
     every(SHARDS, new ClaimRecovery(shards, System::nanoTime)::look);
   }
 
@@ -229,5 +227,6 @@ final class Ticks {
     backups.shutdownNow();
     opening.shutdownNow();
     moving.shutdownNow();
+    planning.shutdownNow();
   }
 }

@@ -34,7 +34,7 @@ public final class AllRoutes {
     }
     addAdmin(routes, new AdminRoutes(useCases.snapshots()));
     addCluster(routes, useCases.cluster(), useCases.node());
-    addShards(routes, new ShardRoutes(useCases.shards()));
+    new ShardRoutes(useCases.shards()).addTo(routes);
     AuthRoutes.addTo(routes, useCases);
     return routes;
   }
@@ -258,25 +258,6 @@ public final class AllRoutes {
                     Rule.COMPACT,
                     "make revisions go on above those of another store",
                     AdminRoutes::leapAhead));
-  }
-
-  private static void addShards(Routes routes, ShardRoutes shards) {
-    routes
-        .add(
-            Route.at("/cluster/shards")
-                .on(Methods.GET, Rule.READ_STATUS, "list the shards", shards::list)
-                .on(
-                    Methods.POST,
-                    Rule.MANAGE_CLUSTER,
-                    "give a range of keys a shard of its own",
-                    shards::split))
-        .add(
-            Route.at("/cluster/shards/{id}")
-                .on(
-                    Methods.DELETE,
-                    Rule.MANAGE_CLUSTER,
-                    "return the keys of a shard to the first group",
-                    shards::merge));
   }
 
   private static void addCluster(Routes routes, Cluster cluster, NodeInspection node) {

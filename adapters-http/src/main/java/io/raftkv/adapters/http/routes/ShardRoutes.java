@@ -1,17 +1,24 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.Route;
+import io.raftkv.adapters.http.call.Routes;
+import io.raftkv.adapters.http.call.Rule;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.problem.ClusterProblems;
+import io.undertow.util.Methods;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Routes of {@code /cluster/shards}, which show and change the shards. */
 final class ShardRoutes {
@@ -23,7 +30,45 @@ final class ShardRoutes {
     this.shards = shards;
   }
 
-  void list(Call call) {
+  void addTo(Routes routes) {
+    routes.add(
+        Route.at("/cluster/shards")
+            .on(Methods.GET, Rule.READ_STATUS, "list the shards", this::list)
+            .on(
+                Methods.POST,
+                Rule.MANAGE_CLUSTER,
+                "give a range of keys a shard of its own",
+                this::split));
+    routes.add(
+        Route.at("/cluster/shards/{id}")
+            .on(
+                Methods.DELETE,
+                Rule.MANAGE_CLUSTER,
+                "merge a shard into another group",
+                this::merge));
+    routes.add(
+        Route.at("/cluster/shards/{id}/split")
+            .on(Methods.POST, Rule.MANAGE_CLUSTER, "halve a shard", this::halve));
+    routes.add(
+        Route.at("/cluster/shards/{id}/move")
+            .on(Methods.POST, Rule.MANAGE_CLUSTER, "move a replica to another node", this::move));
+    routes.add(
+        Route.at("/cluster/shards/balance")
+            .on(
+                Methods.POST,
+                Rule.MANAGE_CLUSTER,
+                "even out the nodes, or empty one",
+                this::balance));
+    routes.add(
+        Route.at("/cluster/shards/together")
+            .on(Methods.GET, Rule.MANAGE_CLUSTER, "list the ranges kept together", this::kept)
+            .on(Methods.POST, Rule.MANAGE_CLUSTER, "keep a range in one shard", this::keep));
+    routes.add(
+        Route.at("/cluster/shards/together/remove")
+            .on(Methods.POST, Rule.MANAGE_CLUSTER, "let a range be split again", this::letSplit));
+  }
+
+  private void list(Call call) {
     List<Shards.View> all = shards.list();
     call.json(
         200,
@@ -36,6 +81,7 @@ final class ShardRoutes {
           }
           json.writeEndArray();
           json.writeNumberField("count", all.size());
+          writeHosts(json);
         });
   }
 
@@ -53,46 +99,179 @@ final class ShardRoutes {
     json.writeNumberField("memory_bytes", shard.memoryBytes());
     json.writeNumberField("revision", shard.revision());
     json.writeStringField("leader_id", shard.leader() == null ? "" : shard.leader());
-    json.writeArrayFieldStart("nodes");
-    for (String node : shard.nodes()) {
-      json.writeString(node);
+    writeNames(json, "nodes", shard.nodes());
+    Shards.Detail detail = shard.detail();
+    writeNames(json, "members", detail.members());
+    json.writeNumberField("missing_replicas", detail.missing());
+    json.writeNumberField("requests_per_second", detail.requestsPerSecond());
+    if (shard.stage() != null) {
+      json.writeNumberField("partner", detail.partner());
+      json.writeBooleanField("automatic", detail.automatic());
+      json.writeNumberField("quota_bytes", detail.quotaBytes());
+    }
+  }
+
+  private static void writeNames(JsonGenerator json, String field, List<String> names)
+      throws IOException {
+    json.writeArrayFieldStart(field);
+    for (String name : names) {
+      json.writeString(name);
     }
     json.writeEndArray();
   }
 
-  void split(Call call) {
-    KeyDetailRoutes.parseBody(
-        call,
-        body -> {
-          Requests.refuseUnknown(body, FIELDS);
-          answer(call, shards.split(Ranges.of(call, body)), "the keys move to the shard");
+  private void writeHosts(JsonGenerator json) throws IOException {
+    json.writeArrayFieldStart("nodes");
+    for (Shards.Host node : shards.hosts()) {
+      json.writeStartObject();
+      json.writeStringField("id", node.id());
+      json.writeStringField("zone", node.zone());
+      json.writeBooleanField("answers", node.answers());
+      json.writeNumberField("replicas", node.replicas());
+      json.writeNumberField("leaders", node.leaders());
+      json.writeNumberField("memory_bytes", node.memoryBytes());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+  }
+
+  private void kept(Call call) {
+    List<Shards.Kept> all = shards.kept();
+    call.json(
+        200,
+        json -> {
+          json.writeArrayFieldStart("ranges");
+          for (Shards.Kept kept : all) {
+            json.writeStartObject();
+            Ranges.write(json, kept.range());
+            json.writeNumberField("quota_bytes", kept.quotaBytes());
+            json.writeNumberField("shard", kept.shard());
+            json.writeBooleanField("own_shard", kept.ownShard());
+            json.writeEndObject();
+          }
+          json.writeEndArray();
+          json.writeNumberField("count", all.size());
         });
   }
 
-  void merge(Call call) {
-    String text = String.valueOf(PercentDecoding.utf8(call.rawKey()));
+  private void split(Call call) {
+    change(call, FIELDS, body -> new Shards.Split(Ranges.of(call, body)));
+  }
+
+  private void halve(Call call) {
+    change(call, new Shards.Halve(id(call)));
+  }
+
+  private void merge(Call call) {
+    call.query().refuseUnknown(Set.of("into"), "DELETE /cluster/shards/{id}");
+    String into = call.query().get("into");
+    change(call, new Shards.Merge(id(call), into == null ? 0 : id(into)));
+  }
+
+  private void move(Call call) {
+    change(
+        call,
+        Set.of("from", "to"),
+        body -> {
+          String from = node(body, "from");
+          if (from == null) {
+            throw RequestFault.badRequest(
+                "invalid_request", "from must name the node that the replica leaves");
+          }
+          return new Shards.MoveReplica(id(call), from, node(body, "to"));
+        });
+  }
+
+  private void balance(Call call) {
+    change(call, Set.of("drain"), body -> new Shards.Balance(node(body, "drain")));
+  }
+
+  private void keep(Call call) {
+    change(
+        call,
+        Set.of("prefix", "from", "to", "quota_bytes", "own_shard"),
+        body ->
+            new Shards.KeepTogether(
+                Ranges.of(call, body),
+                body.has("quota_bytes") ? Requests.number(body, "quota_bytes") : 0,
+                Requests.flag(body, "own_shard")));
+  }
+
+  private void letSplit(Call call) {
+    change(call, FIELDS, body -> new Shards.LetSplit(Ranges.of(call, body)));
+  }
+
+  private static @Nullable String node(JsonNode body, String field) {
+    String node = Requests.text(body, field);
+    if (node != null && !Cluster.isNodeId(node)) {
+      throw RequestFault.badRequest(
+          "invalid_request", field + " must be the id of a node; GET /cluster/shards lists them");
+    }
+    return node;
+  }
+
+  private static long id(Call call) {
+    return id(String.valueOf(PercentDecoding.utf8(call.rawKey())));
+  }
+
+  private static long id(String text) {
     if (!text.matches("[0-9]{1,18}")) {
       throw RequestFault.badRequest(
           "invalid_request", "the id of a shard is a number; GET /cluster/shards lists them");
     }
-    answer(call, shards.merge(Long.parseLong(text)), "the keys return to the first group");
+    return Long.parseLong(text);
   }
 
-  private static void answer(Call call, CompletableFuture<Shards.Reply> future, String message) {
+  private void change(Call call, Set<String> fields, Function<JsonNode, Shards.Request> parse) {
+    KeyDetailRoutes.parseBody(
+        call,
+        body -> {
+          Requests.refuseUnknown(body, fields);
+          change(call, parse.apply(body));
+        });
+  }
+
+  private void change(Call call, Shards.Request request) {
+    boolean isDone = request instanceof Shards.KeepTogether || request instanceof Shards.LetSplit;
     call.await(
-        future,
+        shards.change(request),
         reply -> {
           switch (reply) {
             case Shards.Reply.Begun(long id) ->
                 call.json(
-                    202,
+                    isDone ? 200 : 202,
                     json -> {
                       json.writeNumberField("id", id);
-                      json.writeStringField("message", message);
+                      json.writeStringField("message", message(request));
                     });
+            case Shards.Reply.Moves moves -> call.json(200, json -> writeMoves(json, moves));
             case Shards.Reply.Failed(var why) ->
                 call.fail(RequestFault.of(ClusterProblems.of(why)));
           }
         });
+  }
+
+  private static String message(Shards.Request request) {
+    return switch (request) {
+      case Shards.Split _, Shards.Halve _ -> "the keys move to the shard";
+      case Shards.Merge(_, long into) ->
+          into == 0 ? "the keys return to the first group" : "the keys move to shard " + into;
+      case Shards.MoveReplica _, Shards.Balance _ -> "the replica moves";
+      case Shards.KeepTogether _ -> "the keys stay together";
+      case Shards.LetSplit _ -> "the keys may be split";
+    };
+  }
+
+  private static void writeMoves(JsonGenerator json, Shards.Reply.Moves moves) throws IOException {
+    json.writeArrayFieldStart("moves");
+    for (Shards.MoveReplica move : moves.moves()) {
+      json.writeStartObject();
+      json.writeNumberField("id", move.id());
+      json.writeStringField("from", move.from());
+      json.writeStringField("to", move.to());
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    json.writeNumberField("waiting", moves.waiting());
   }
 }

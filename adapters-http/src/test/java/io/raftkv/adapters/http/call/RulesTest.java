@@ -64,6 +64,12 @@ final class RulesTest extends LockedTestCase {
       READ   GET /cluster/shards
       ADMIN  POST /cluster/shards
       ADMIN  DELETE /cluster/shards/{id}
+      ADMIN  POST /cluster/shards/{id}/split
+      ADMIN  POST /cluster/shards/{id}/move
+      ADMIN  POST /cluster/shards/balance
+      ADMIN  GET /cluster/shards/together
+      ADMIN  POST /cluster/shards/together
+      ADMIN  POST /cluster/shards/together/remove
       ADMIN  POST /cluster/join
       ADMIN  POST /cluster/remove
       ADMIN  POST /cluster/leadership/stepdown

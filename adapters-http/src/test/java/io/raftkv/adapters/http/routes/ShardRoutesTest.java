@@ -25,7 +25,8 @@ final class ShardRoutesTest extends HttpTestCase {
   void listsTheGroupsWithTheirRanges() throws IOException {
     server.shards.views =
         List.of(
-            new Shards.View(0, null, null, 0, 5, 900, 12, "n1", List.of("n1", "n2")),
+            new Shards.View(
+                0, null, null, 0, 5, 900, 12, "n1", List.of("n1", "n2"), Shards.Detail.NONE),
             new Shards.View(
                 1,
                 KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8)),
@@ -35,11 +36,19 @@ final class ShardRoutesTest extends HttpTestCase {
                 800,
                 14,
                 null,
-                List.of("n2")));
+                List.of("n2"),
+                new Shards.Detail(4, true, List.of("n1"), 1, 20, 999)));
+    server.shards.hosts = List.of(new Shards.Host("n2", "b", true, 1, 0, 1700));
     assertEquals(
-        "{\"shards\":[{\"id\":0,\"keys\":5,\"memory_bytes\":900,\"revision\":12,\"leader_id\":\"n1\",\"nodes\":[\"n1\",\"n2\"]},"
-            + "{\"id\":1,\"prefix\":\"m/\",\"stage\":\"serving\",\"since\":\"1970-01-01T00:00:01Z\","
-            + "\"keys\":7,\"memory_bytes\":800,\"revision\":14,\"leader_id\":\"\",\"nodes\":[\"n2\"]}],\"count\":2}\n",
+        """
+        {"shards":[{"id":0,"keys":5,"memory_bytes":900,"revision":12,"leader_id":"n1",\
+        "nodes":["n1","n2"],"members":[],"missing_replicas":0,"requests_per_second":0},\
+        {"id":1,"prefix":"m/","stage":"serving","since":"1970-01-01T00:00:01Z","keys":7,\
+        "memory_bytes":800,"revision":14,"leader_id":"","nodes":["n2"],"members":["n1"],\
+        "missing_replicas":1,"requests_per_second":20,"partner":4,"automatic":true,\
+        "quota_bytes":999}],"count":2,"nodes":[{"id":"n2","zone":"b","answers":true,\
+        "replicas":1,"leaders":0,"memory_bytes":1700}]}
+        """,
         get(PATH).text());
   }
 
@@ -50,7 +59,8 @@ final class ShardRoutesTest extends HttpTestCase {
     assertEquals("{\"id\":3,\"message\":\"the keys move to the shard\"}\n", split.text());
     assertEquals(202, delete(PATH + "/3").status());
     KeyRange range = new KeyRange(Key.of("a"), true, Key.of("m"), false);
-    assertEquals(List.of("split " + range, "merge 3"), List.copyOf(server.shards.asked));
+    assertEquals(
+        List.of(new Shards.Split(range), new Shards.Merge(3, 0)), List.copyOf(server.shards.asked));
   }
 
   @ParameterizedTest

@@ -18,17 +18,65 @@ public final class ShardSettings {
   public static final Setting<Duration> REPLACE_AFTER =
       TABLE.plain(
           "shards.replace_after",
-          SettingType.POSITIVE_DURATION,
+          SettingType.DURATION,
           "10m",
-          "how long a node may be silent until other nodes get its shards");
+          "how long a node may be silent until other nodes get its shards; 0 switches that off");
 
-  /** The time between two moves that give all nodes the same number of shards; 0 for none. */
+  /** The time between two rounds of moves that even out nodes and zones; 0 for none. */
   public static final Setting<Duration> BALANCE_EVERY =
       TABLE.plain(
           "shards.balance_every",
           SettingType.DURATION,
           "1m",
-          "how often a shard may move to a node that has fewer of them; 0 switches that off");
+          "how often replicas may move to even out nodes and zones; 0 switches that off");
+
+  /** The time between two leaderships that a node gives away; 0 for none. */
+  public static final Setting<Duration> BALANCE_LEADERS_EVERY =
+      TABLE.plain(
+          "shards.balance_leaders_every",
+          SettingType.DURATION,
+          "5s",
+          "how often a node may pass a shard to a leader that leads fewer; 0 switches that off");
+
+  /** The greatest number of replicas that repairs and balancing move at one time. */
+  public static final Setting<Long> MOVES_AT_ONCE =
+      TABLE.plain(
+          "shards.moves_at_once",
+          SettingType.number("replicas", 1, 64),
+          "4",
+          "how many replicas move at one time to repair or to balance");
+
+  /** The memory above which a group splits by itself; 0 for never. */
+  public static final Setting<Long> SPLIT_BYTES =
+      TABLE.plain(
+          "shards.split_bytes",
+          SettingType.number("bytes", 0, Long.MAX_VALUE),
+          "0",
+          "the memory above which a shard or the first group is split; 0 switches that off");
+
+  /** The load above which a group splits by itself; 0 for never. */
+  public static final Setting<Long> SPLIT_LOAD =
+      TABLE.plain(
+          "shards.split_load",
+          SettingType.number("requests", 0, 1_000_000_000),
+          "0",
+          "the keys read and written a second above which a group is split; 0 switches that off");
+
+  /** The time after which small automatic neighbours merge; 0 for never. */
+  public static final Setting<Duration> MERGE_AFTER =
+      TABLE.plain(
+          "shards.merge_after",
+          SettingType.DURATION,
+          "10m",
+          "how long automatic shards are small and quiet until they merge; 0 switches that off");
+
+  /** The zone of this node; empty for none. */
+  public static final Setting<String> ZONE =
+      TABLE.plain(
+          "shards.zone",
+          SettingType.TEXT,
+          "",
+          "this node's rack or zone; the replicas of a shard go to different zones");
 
   private ShardSettings() {}
 }

@@ -1,0 +1,140 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.visit.SurveyReply.Description;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry.Together;
+import io.raftkv.domain.shard.ShardMap;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes, the table of shards and the state of the groups at one moment. All plans start from
+ * it. Immutable.
+ */
+final class Layout {
+  private final Map<String, Node> nodes = new TreeMap<>();
+  private final ShardMap map;
+  private final Map<Long, Description> groups;
+
+  /**
+   * A member of the cluster.
+   *
+   * @param zone empty if the node names none
+   * @param isWell whether the node answers, serves and has no alarm
+   */
+  record Node(
+      String id, String address, String zone, boolean answers, boolean isWell, long quotaBytes) {}
+
+  Layout(Collection<Node> nodes, ShardMap map, Map<Long, Description> groups) {
+    nodes.forEach(node -> this.nodes.put(node.id(), node));
+    this.map = map;
+    this.groups = Map.copyOf(groups);
+  }
+
+  ShardMap map() {
+    return map;
+  }
+
+  /** Returns the members of the cluster, by ascending id. */
+  List<Node> nodes() {
+    return List.copyOf(nodes.values());
+  }
+
+  @Nullable Node node(String id) {
+    return nodes.get(id);
+  }
+
+  boolean answers(String id) {
+    return node(id) instanceof Node node && node.answers();
+  }
+
+  /** Returns the state of a group. An unknown group is empty and has no leader. */
+  Description group(long id) {
+    Description known = groups.get(id);
+    return known != null ? known : new Description(id, 0, 0, 0, 0, null, List.of(), 0, 0);
+  }
+
+  /** Returns whether the group has a leader and a quorum, so that it can change its members. */
+  boolean works(Shard shard) {
+    Description group = group(shard.id());
+    return group.leaderId() != null
+        && 2 * group.members().stream().filter(this::answers).count() > group.members().size();
+  }
+
+  /** Returns whether the group works, and has exactly the members that the table names. */
+  boolean isSettled(Shard shard) {
+    List<String> members = group(shard.id()).members();
+    return works(shard)
+        && members.size() == shard.replicas().size()
+        && shard.replicas().keySet().containsAll(members);
+  }
+
+  /** Returns whether neither keys nor replicas of the shard move, and all its nodes answer. */
+  boolean isCalm(Shard shard) {
+    return isSettled(shard)
+        && shard.replicas().keySet().stream().allMatch(this::answers)
+        && !map.isBusy(shard.id());
+  }
+
+  /** Returns whether the group is changing its members, and waits for no silent node. */
+  boolean isChanging(Shard shard) {
+    List<String> absent = new ArrayList<>(shard.replicas().keySet());
+    absent.removeAll(group(shard.id()).members());
+    return works(shard)
+        && !isSettled(shard)
+        && (absent.isEmpty() || absent.stream().anyMatch(this::answers));
+  }
+
+  /** Returns the number of groups that are changing their members. */
+  int changing() {
+    return (int) map.all().stream().filter(this::isChanging).count();
+  }
+
+  /** Returns the voters of the group, or the nodes in the table while no leader has named them. */
+  Collection<String> holders(Shard shard) {
+    List<String> members = group(shard.id()).members();
+    return members.isEmpty() ? shard.replicas().keySet() : members;
+  }
+
+  /** Returns the shards that would have no quorum without the node, now or after their move. */
+  List<Shard> needing(String node) {
+    return map.all().stream()
+        .filter(shard -> needs(holders(shard), node) || needs(shard.replicas().keySet(), node))
+        .toList();
+  }
+
+  private boolean needs(Collection<String> voters, String node) {
+    return voters.contains(node)
+        && 2 * voters.stream().filter(id -> !id.equals(node) && answers(id)).count()
+            <= voters.size();
+  }
+
+  /** Returns how many shards with keys each node leads. */
+  Map<String, Integer> leaders() {
+    Map<String, Integer> led = new HashMap<>();
+    for (Shard shard : map.live()) {
+      if (group(shard.id()).leaderId() instanceof String leader) {
+        led.merge(leader, 1, Integer::sum);
+      }
+    }
+    return led;
+  }
+
+  /** Returns the kept range that is exactly this shard; null if there is none. */
+  @Nullable Together keptAs(Shard shard) {
+    return map.together().stream()
+        .filter(kept -> kept.range().equals(shard.range()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Returns the shard's own limit of memory; 0 if it has none. */
+  long quotaOf(Shard shard) {
+    return shard.isLive() && keptAs(shard) instanceof Together kept ? kept.quotaBytes() : 0;
+  }
+}
