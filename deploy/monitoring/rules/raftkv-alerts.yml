@@ -339,3 +339,45 @@ groups:
           summary: "One sync of a hundred at {{ $labels.instance }} takes over {{ $value | humanizeDuration }}"
           description: "Each write waits for a sync, and with even slower syncs a leader loses the leadership. Check what else uses the disk, and give the log a disk of its own (raft.raft_dir)."
           runbook_url: docs/runbook.md#slowdisk
+
+  - name: raftkv-shards
+    rules:
+      - alert: ShardNoLeader
+        expr: min by (job) (raftkv_shards_leaderless) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} shards of {{ $labels.job }} have no leader"
+          description: "Their keys cannot be read or written. Start the nodes that kvcli shard list marks as silent."
+          runbook_url: docs/runbook.md#shardnoleader
+
+      - alert: ShardReplicasMissing
+        expr: min by (job) (raftkv_shards_missing_replicas) > 0
+        for: 20m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The shards of {{ $labels.job }} lack {{ $value }} replicas"
+          description: "One more failure may stop a shard. Start the silent node, or add a node that can take its replicas."
+          runbook_url: docs/runbook.md#shardreplicasmissing
+
+      - alert: ShardMoveStuck
+        expr: min by (job) (raftkv_shards_longest_move_seconds) > 1800
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A shard of {{ $labels.job }} has been moving for {{ $value | humanizeDuration }}"
+          description: "A split, a merge or the move of a replica does not end. See kvcli shard list, and the log of the leader of that shard."
+          runbook_url: docs/runbook.md#shardmovestuck
+
+      - alert: ShardAlmostFull
+        expr: max by (job, shard) (raftkv_shard_memory_bytes / (raftkv_shard_quota_bytes > 0)) > 0.85
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Shard {{ $labels.shard }} of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its quota"
+          description: "At the quota, the shard refuses writes that add data. Delete keys, or raise the quota."
+          runbook_url: docs/runbook.md#shardalmostfull

@@ -653,3 +653,77 @@ tests:
       - expr: count_over_time(ALERTS{alertname="SlowDisk", alertstate="firing"}[30m])
         eval_time: 30m
         exp_samples: []
+
+  - name: ShardNoLeader
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_shards_leaderless{job="raftkv", instance="n1"}', values: "1x70"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ShardNoLeader", alertstate="firing"}
+        eval_time: 40m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ShardNoLeader", alertstate="firing", severity="critical", job="raftkv"}', value: 1}
+  - name: ShardNoLeader, not for an election
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_shards_leaderless{job="raftkv", instance="n1"}', values: "0x5 1 0x64"}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="ShardNoLeader", alertstate="firing"}[1h])
+        eval_time: 1h
+        exp_samples: []
+
+  - name: ShardReplicasMissing
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_shards_missing_replicas{job="raftkv", instance="n1"}', values: "3x70"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ShardReplicasMissing", alertstate="firing"}
+        eval_time: 40m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ShardReplicasMissing", alertstate="firing", severity="warning", job="raftkv"}', value: 1}
+  - name: ShardReplicasMissing, not if the cluster replaces them
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_shards_missing_replicas{job="raftkv", instance="n1"}', values: "3x12 0x58"}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="ShardReplicasMissing", alertstate="firing"}[1h])
+        eval_time: 1h
+        exp_samples: []
+
+  - name: ShardMoveStuck
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_shards_longest_move_seconds{job="raftkv", instance="n1"}', values: "0+60x70"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ShardMoveStuck", alertstate="firing"}
+        eval_time: 40m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ShardMoveStuck", alertstate="firing", severity="warning", job="raftkv"}', value: 1}
+  - name: ShardMoveStuck, not for many short moves
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_shards_longest_move_seconds{job="raftkv", instance="n1"}', values: "20x70"}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="ShardMoveStuck", alertstate="firing"}[1h])
+        eval_time: 1h
+        exp_samples: []
+
+  - name: ShardAlmostFull
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_shard_memory_bytes{job="raftkv", instance="n1", shard="1"}', values: "90x70"}
+      - {series: 'raftkv_shard_quota_bytes{job="raftkv", instance="n1", shard="1"}', values: "100x70"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="ShardAlmostFull", alertstate="firing"}
+        eval_time: 40m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="ShardAlmostFull", alertstate="firing", severity="warning", job="raftkv", shard="1"}', value: 1}
+  - name: ShardAlmostFull, not without a quota
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_shard_memory_bytes{job="raftkv", instance="n1", shard="1"}', values: "90x70"}
+      - {series: 'raftkv_shard_quota_bytes{job="raftkv", instance="n1", shard="1"}', values: "0x70"}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertname="ShardAlmostFull", alertstate="firing"}[1h])
+        eval_time: 1h
+        exp_samples: []

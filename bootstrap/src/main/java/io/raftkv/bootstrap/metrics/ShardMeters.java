@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -31,6 +32,7 @@ public final class ShardMeters {
   private final String nodeId;
   private final Map<ShardPlanner.Kind, Counter> changes = new EnumMap<>(ShardPlanner.Kind.class);
   private final List<PerShard> perShard = new ArrayList<>();
+  private final Map<Long, Long> movingNanos = new ConcurrentHashMap<>(); // since when, by shard
   private volatile List<View> shards = List.of();
   private volatile Map<Long, View> led = Map.of();
   private volatile long claims;
@@ -61,6 +63,9 @@ public final class ShardMeters {
         shard -> shard.detail().missing());
     Gauge.builder("raftkv_shards_open_claims", this, meters -> meters.claims)
         .description("claims of transactions over shards in this node's groups")
+        .register(registry);
+    Gauge.builder("raftkv_shards_longest_move_seconds", this, ShardMeters::longestMove)
+        .description("how long this node has seen the oldest move of keys or replicas")
         .register(registry);
     each("raftkv_shard_keys", "keys of a shard, at its leader", View::keys);
     each("raftkv_shard_memory_bytes", "memory of a shard's keys, at its leader", View::memoryBytes);
@@ -112,6 +117,9 @@ public final class ShardMeters {
     claims = openClaims;
     shards = groups.stream().filter(group -> group.id() != 0).toList();
     led = shards.stream().filter(this::leads).collect(Collectors.toMap(View::id, shard -> shard));
+    List<Long> moving = shards.stream().filter(ShardMeters::isMoving).map(View::id).toList();
+    movingNanos.keySet().retainAll(moving);
+    moving.forEach(id -> movingNanos.putIfAbsent(id, registry.config().clock().monotonicTime()));
     for (PerShard series : perShard) {
       series.gauge.register(
           led.keySet().stream().<MultiGauge.Row<?>>map(id -> row(series, id)).toList());
@@ -155,5 +163,10 @@ public final class ShardMeters {
   private void each(String name, String help, ToLongFunction<View> value) {
     perShard.add(
         new PerShard(MultiGauge.builder(name).description(help).register(registry), value));
+  }
+
+  private double longestMove() {
+    long now = registry.config().clock().monotonicTime();
+    return movingNanos.values().stream().mapToLong(since -> now - since).max().orElse(0) / 1e9;
   }
 }

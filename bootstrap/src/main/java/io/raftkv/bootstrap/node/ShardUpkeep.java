@@ -14,8 +14,10 @@ import io.raftkv.bootstrap.metrics.ShardMeters;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
 
 /** The survey, the planning and the metrics of shards on a node of a cluster. For one thread. */
 @Singleton
@@ -24,9 +26,10 @@ final class ShardUpkeep {
 
   private final ShardHost groups;
   private final Shards shards;
-  private final ShardMeters meters;
+  private final Supplier<ShardMeters> register;
   private final ShardPlanner planner;
   private final ShardMembers members;
+  private volatile @Nullable ShardMeters meters; // a cluster without shards has no series of them
 
   @Inject
   ShardUpkeep(
@@ -38,7 +41,12 @@ final class ShardUpkeep {
       Configuration configuration) {
     this.groups = groups;
     this.shards = shards;
-    this.meters = new ShardMeters(registry, configuration.value(Settings.NODE_ID));
+    this.register =
+        () -> {
+          ShardMeters created = new ShardMeters(registry, configuration.value(Settings.NODE_ID));
+          created.bind(groups.distant(), stores.transactions());
+          return created;
+        };
     this.planner = new ShardPlanner(groups, rules, System::nanoTime, this::changed);
     this.members =
         new ShardMembers(
@@ -46,7 +54,6 @@ final class ShardUpkeep {
             configuration.value(ShardSettings.BALANCE_LEADERS_EVERY),
             System::nanoTime,
             this::changed);
-    meters.bind(groups.distant(), stores.transactions());
     groups.distant().survey().configure(configuration.value(ShardSettings.ZONE), rules.splits());
   }
 
@@ -56,7 +63,7 @@ final class ShardUpkeep {
   }
 
   private void changed(ShardPlanner.Kind kind, String text) {
-    meters.changed(kind);
+    meters().changed(kind);
     if (kind == ShardPlanner.Kind.SPLIT_FAILED) {
       LOG.warn("{}", text);
     } else {
@@ -64,10 +71,19 @@ final class ShardUpkeep {
     }
   }
 
+  private synchronized ShardMeters meters() {
+    if (meters == null) {
+      meters = register.get();
+    }
+    return meters;
+  }
+
   private void measure() {
-    meters.show(
-        groups.map().all().isEmpty() ? List.of() : shards.list(),
-        claims(groups.first()) + groups.shards().stream().mapToLong(ShardUpkeep::claims).sum());
+    if (meters != null || !groups.map().all().isEmpty()) {
+      long claims =
+          claims(groups.first()) + groups.shards().stream().mapToLong(ShardUpkeep::claims).sum();
+      meters().show(shards.list(), claims);
+    }
   }
 
   private static long claims(Group group) {

@@ -228,7 +228,7 @@ final class MonitoringIT {
         ClusterProcesses.AGREEMENT, late + " has caught up", () -> scrape(leader).sum(lag) == 0);
 
     SeriesTable table = SeriesTable.read();
-    Where[] all = Where.values();
+    Where[] all = {Where.EVERY_SERVER, Where.CLUSTER, Where.BACKUPS, Where.TLS};
     assertEquals(List.of(), table.differences(leading, all));
     List<Exposition> nodes = List.of(leading, scrape(followers.getFirst()));
     Set<String> exceptions = new java.util.HashSet<>(UNCHANGED);

@@ -31,6 +31,8 @@ public final class SeriesTable {
     EVERY_SERVER("### Of every server"),
     /** Only a node of a cluster has them. */
     CLUSTER("### Of a node of a cluster"),
+    /** Only a node of a cluster with shards has them. */
+    SHARDS("### With shards"),
     /** Only a server that takes backups has them. */
     BACKUPS("### Where the server takes backups"),
     /** Only a server with TLS has them. */

@@ -45,7 +45,8 @@ final class ShardRoutes {
                 Methods.DELETE,
                 Rule.MANAGE_CLUSTER,
                 "merge a shard into another group",
-                this::merge));
+                this::merge,
+                "into"));
     routes.add(
         Route.at("/cluster/shards/{id}/split")
             .on(Methods.POST, Rule.MANAGE_CLUSTER, "halve a shard", this::halve));
@@ -143,7 +144,9 @@ final class ShardRoutes {
           json.writeArrayFieldStart("ranges");
           for (Shards.Kept kept : all) {
             json.writeStartObject();
-            Ranges.write(json, kept.range());
+            if (call.reachesAllKeys()) {
+              Ranges.write(json, kept.range());
+            }
             json.writeNumberField("quota_bytes", kept.quotaBytes());
             json.writeNumberField("shard", kept.shard());
             json.writeBooleanField("own_shard", kept.ownShard());
@@ -163,7 +166,6 @@ final class ShardRoutes {
   }
 
   private void merge(Call call) {
-    call.query().refuseUnknown(Set.of("into"), "DELETE /cluster/shards/{id}");
     String into = call.query().get("into");
     change(call, new Shards.Merge(id(call), into == null ? 0 : id(into)));
   }

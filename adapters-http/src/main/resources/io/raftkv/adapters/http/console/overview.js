@@ -9,6 +9,7 @@ import { Nodes } from './nodes.js';
 import { every } from './poll.js';
 import { save } from './save.js';
 import { may } from './session.js';
+import { shardSection } from './shards.js';
 import { judge } from './verdict.js';
 
 const PAUSE_MILLIS = 2_000;
@@ -20,7 +21,7 @@ export function overviewPage(main, _, signal) {
   const nodes = new Nodes();
   refill(main,
     el('div', { class: 'head' }, el('h1', {}, 'Overview'), may('admin') && copies()),
-    verdict, facts.node, nodes.node, gauges(signal));
+    verdict, facts.node, nodes.node, shardSection(signal), gauges(signal));
   let said = '';
 
   function say({ look, lines }) {

@@ -95,4 +95,41 @@ final class ShardRoutesTest extends HttpTestCase {
     server.shards.answer = new Shards.Reply.Failed(new ChangeReply.Unavailable(Refusal.NO_LEADER));
     assertEquals(503, post(PATH, "{\"prefix\":\"a\"}").status());
   }
+
+  @Test
+  void passesEachChangeOn() throws IOException {
+    KeyRange range = KeyRange.prefix(new byte[] {'a'});
+    assertEquals(202, post(PATH + "/0/split", "").status());
+    assertEquals(202, delete(PATH + "/3?into=4").status());
+    assertEquals(202, post(PATH + "/3/move", "{\"from\":\"n1\"}").status());
+    assertEquals(200, post(PATH + "/together", "{\"prefix\":\"a\",\"quota_bytes\":9}").status());
+    assertEquals(200, post(PATH + "/together/remove", "{\"prefix\":\"a\"}").status());
+    server.shards.answer =
+        new Shards.Reply.Moves(List.of(new Shards.MoveReplica(3, "n1", "n2")), 1);
+    assertEquals(
+        "{\"moves\":[{\"id\":3,\"from\":\"n1\",\"to\":\"n2\"}],\"waiting\":1}\n",
+        post(PATH + "/balance", "{\"drain\":\"n1\"}").text());
+    assertEquals(
+        List.of(
+            new Shards.Halve(0),
+            new Shards.Merge(3, 4),
+            new Shards.MoveReplica(3, "n1", null),
+            new Shards.KeepTogether(range, 9, false),
+            new Shards.LetSplit(range),
+            new Shards.Balance("n1")),
+        List.copyOf(server.shards.asked));
+    server.shards.kept = List.of(new Shards.Kept(range, 9, 3, true));
+    assertEquals(
+        "{\"ranges\":[{\"prefix\":\"a\",\"quota_bytes\":9,\"shard\":3,\"own_shard\":true}],\"count\":1}\n",
+        get(PATH + "/together").text());
+  }
+
+  @Test
+  void refusesMalformedChanges() throws IOException {
+    assertEquals(400, delete(PATH + "/3?into=x").status());
+    assertEquals(400, post(PATH + "/3/move", "{\"to\":\"n1\"}").status());
+    assertEquals(400, post(PATH + "/balance", "{\"drain\":\"\"}").status());
+    assertEquals(400, post(PATH + "/together", "{\"prefix\":\"a\",\"quota_bytes\":-1}").status());
+    assertTrue(server.shards.asked.isEmpty());
+  }
 }

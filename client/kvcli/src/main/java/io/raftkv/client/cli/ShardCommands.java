@@ -1,16 +1,22 @@
 package io.raftkv.client.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code kvcli shard} commands, which show and change the shards of a cluster. */
 final class ShardCommands {
-  private static final byte[] NOTHING = {};
-  private static final String PATH = "/cluster/shards";
+  static final byte[] NOTHING = {};
+  static final String PATH = "/cluster/shards";
 
   private ShardCommands() {}
 
@@ -28,16 +34,19 @@ final class ShardCommands {
     return new CommandLine(new Group())
         .addSubcommand(new ListShards(cli))
         .addSubcommand(new Split(cli))
-        .addSubcommand(new Merge(cli));
+        .addSubcommand(new Merge(cli))
+        .addSubcommand(new Move(cli))
+        .addSubcommand(new BalanceCommand(cli))
+        .addSubcommand(new KeepTogetherCommand(cli));
   }
 
-  private static JsonNode call(KvCli cli, String method, String path, byte[] body) {
+  static JsonNode call(KvCli cli, String method, String path, byte[] body) {
     try (ServerCalls server = cli.connect()) {
       return server.call(method, path, body).orFail().json();
     }
   }
 
-  private static void print(KvCli cli, JsonNode answer, String text) {
+  static void print(KvCli cli, JsonNode answer, String text) {
     if (cli.json()) {
       cli.out().println(answer);
     } else {
@@ -49,11 +58,15 @@ final class ShardCommands {
       name = "list",
       description = {
         "Lists the shards. The first group has the id 0.",
-        "STAGE is filling while keys move to the shard, serving, returning while they move back,"
-            + " and ended for an hour after that."
+        "STAGE is filling while keys move to the shard, serving, returning while it merges,"
+            + " and ended for an hour after that.",
+        "In NODES, + marks a replica that comes, - one that leaves, and ! a silent node."
       })
   static final class ListShards implements Runnable {
     private final KvCli cli;
+
+    @Option(names = "--nodes", description = "list the nodes with their part of the shards")
+    private boolean byNode;
 
     ListShards(KvCli cli) {
       this.cli = cli;
@@ -64,37 +77,73 @@ final class ShardCommands {
       JsonNode answer = call(cli, "GET", PATH, NOTHING);
       if (cli.json()) {
         cli.out().println(answer);
-        return;
+      } else {
+        (byNode ? nodes(answer) : shards(answer)).print(cli.out());
+      }
+    }
+
+    private static TextTable nodes(JsonNode answer) {
+      TextTable table = new TextTable();
+      table.add("NODE", "ZONE", "ANSWERS", "REPLICAS", "LEADS", "SIZE");
+      for (JsonNode node : answer.path("nodes")) {
+        table.add(
+            cell(node.path("id").asText()),
+            cell(node.path("zone").asText()),
+            node.path("answers").asBoolean() ? "yes" : "no",
+            node.path("replicas").asText(),
+            node.path("leaders").asText(),
+            size(node.path("memory_bytes").asLong()));
+      }
+      return table;
+    }
+
+    private static TextTable shards(JsonNode answer) {
+      Set<String> silent = new HashSet<>();
+      for (JsonNode node : answer.path("nodes")) {
+        if (!node.path("answers").asBoolean()) {
+          silent.add(node.path("id").asText());
+        }
       }
       TextTable table = new TextTable();
-      table.add("SHARD", "STAGE", "KEYS", "SIZE", "LEADER", "RANGE");
+      table.add("SHARD", "STAGE", "KEYS", "SIZE", "REQ/S", "LEADER", "NODES", "RANGE");
       for (JsonNode shard : answer.path("shards")) {
-        String leader = shard.path("leader_id").asText();
+        boolean isFirst = shard.path("id").asLong() == 0;
+        long quota = shard.path("quota_bytes").asLong();
         table.add(
             shard.path("id").asText(),
             shard.path("stage").asText("-"),
             shard.path("keys").asText(),
-            Math.ceilDiv(shard.path("memory_bytes").asLong(), 1 << 20) + " MiB",
-            leader.isEmpty() ? "-" : leader,
-            ShortText.printable(range(shard)));
+            size(shard.path("memory_bytes").asLong()) + (quota > 0 ? " of " + size(quota) : ""),
+            shard.path("requests_per_second").asText("-"),
+            cell(shard.path("leader_id").asText()),
+            isFirst ? "all" : cell(replicas(shard, silent)),
+            isFirst ? "all other keys" : ShardRange.text(shard));
       }
-      table.print(cli.out());
+      return table;
     }
 
-    private static String range(JsonNode shard) {
-      if (shard.has("key")) {
-        return "key " + shard.path("key").asText();
-      }
-      if (shard.has("prefix")) {
-        return "prefix " + shard.path("prefix").asText();
-      }
-      if (!shard.has("from")) {
-        return shard.path("id").asLong() == 0 ? "all other keys" : "hidden";
-      }
-      String from = shard.path("from").asText();
-      String to = shard.path("to").asText();
-      return (from.isEmpty() ? "" : "from " + from + " ") + (to.isEmpty() ? "on" : "up to " + to);
+    private static String replicas(JsonNode shard, Set<String> silent) {
+      Map<String, String> marks = new TreeMap<>();
+      String coming = shard.path("members").isEmpty() ? "" : "+";
+      shard.path("nodes").forEach(node -> marks.put(node.asText(), coming));
+      shard
+          .path("members")
+          .forEach(node -> marks.put(node.asText(), marks.containsKey(node.asText()) ? "" : "-"));
+      StringJoiner text = new StringJoiner(",");
+      marks.forEach((node, mark) -> text.add(mark + node + (silent.contains(node) ? "!" : "")));
+      return text.toString();
     }
+
+    private static String cell(String text) {
+      return text.isEmpty() ? "-" : ShortText.printable(text);
+    }
+  }
+
+  /** Returns a size for people, rounded up. */
+  static String size(long bytes) {
+    return bytes < 1 << 20
+        ? Math.ceilDiv(bytes, 1 << 10) + " KiB"
+        : Math.ceilDiv(bytes, 1 << 20) + " MiB";
   }
 
   @Command(
@@ -106,20 +155,13 @@ final class ShardCommands {
   static final class Split implements Runnable {
     private final KvCli cli;
 
-    @Parameters(
-        arity = "0..1",
-        paramLabel = "PREFIX",
-        description = "the text with which all keys of the shard begin")
-    private @Nullable String prefix;
-
-    @Option(names = "--from", paramLabel = "KEY", description = "the first key; default the first")
-    private @Nullable String from;
+    @Mixin private final ShardRange range = new ShardRange();
 
     @Option(
-        names = "--to",
-        paramLabel = "KEY",
-        description = "the key before which the shard ends; default none")
-    private @Nullable String to;
+        names = "--halve",
+        paramLabel = "SHARD",
+        description = "split this shard in the middle instead; 0 is the first group")
+    private @Nullable Long halve;
 
     Split(KvCli cli) {
       this.cli = cli;
@@ -127,26 +169,31 @@ final class ShardCommands {
 
     @Override
     public void run() {
-      boolean isInterval = from != null || to != null;
-      if ((prefix == null) != isInterval) {
-        throw new CliFault(CliFault.USAGE, "give one of PREFIX, and --from with --to");
+      if (halve != null && range.isGiven()) {
+        throw new CliFault(CliFault.USAGE, "give a range or --halve, not both");
       }
-      byte[] body =
-          JsonText.of(
-              prefix == null
-                  ? KeyCommands.fields("from", from == null ? "" : from, "to", to == null ? "" : to)
-                  : KeyCommands.fields("prefix", prefix));
-      JsonNode answer = call(cli, "POST", PATH, body);
+      JsonNode answer =
+          halve == null
+              ? call(cli, "POST", PATH, JsonText.of(range.fields()))
+              : call(cli, "POST", PATH + "/" + halve + "/split", NOTHING);
       print(cli, answer, "The keys move to shard " + answer.path("id").asText());
     }
   }
 
-  @Command(name = "merge", description = "Returns the keys of a shard to the first group.")
+  @Command(
+      name = "merge",
+      description = "Gives the keys of a shard to a neighbour or to the first group.")
   static final class Merge implements Runnable {
     private final KvCli cli;
 
     @Parameters(paramLabel = "SHARD", description = "number of the shard, as in kvcli shard list")
     private long shard;
+
+    @Option(
+        names = "--into",
+        paramLabel = "SHARD",
+        description = "a shard whose range touches it; default the first group")
+    private long into;
 
     Merge(KvCli cli) {
       this.cli = cli;
@@ -154,8 +201,56 @@ final class ShardCommands {
 
     @Override
     public void run() {
-      JsonNode answer = call(cli, "DELETE", PATH + "/" + shard, NOTHING);
-      print(cli, answer, "The keys of shard " + shard + " return to the first group");
+      JsonNode answer = call(cli, "DELETE", PATH + "/" + shard + "?into=" + into, NOTHING);
+      print(
+          cli,
+          answer,
+          "The keys of shard "
+              + shard
+              + (into == 0 ? " return to the first group" : " move to shard " + into));
+    }
+  }
+
+  @Command(
+      name = "move",
+      description = {
+        "Moves a replica of a shard to another node.",
+        "The old replica leaves when the new one has all keys."
+      })
+  static final class Move implements Runnable {
+    private final KvCli cli;
+
+    @Parameters(paramLabel = "SHARD", description = "number of the shard, as in kvcli shard list")
+    private long shard;
+
+    @Option(
+        names = "--from",
+        required = true,
+        paramLabel = "NODE",
+        description = "the node that gives the replica up")
+    private String from = "";
+
+    @Option(
+        names = "--to",
+        paramLabel = "NODE",
+        description = "the node that gets it; default the best one")
+    private @Nullable String to;
+
+    Move(KvCli cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      byte[] body =
+          JsonText.of(
+              to == null
+                  ? KeyCommands.fields("from", from)
+                  : KeyCommands.fields("from", from, "to", to));
+      print(
+          cli,
+          call(cli, "POST", PATH + "/" + shard + "/move", body),
+          "Shard " + shard + " moves from " + from + " to " + (to == null ? "another node" : to));
     }
   }
 }
