@@ -20,6 +20,7 @@ import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.port.Tokens;
 import io.raftkv.application.problem.Reasons;
 import io.raftkv.application.rooted.Root;
+import io.raftkv.application.rooted.Tenancy;
 import io.raftkv.application.service.ReadGate;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.domain.access.AccessDirectory;
@@ -31,6 +32,7 @@ import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Role;
+import io.raftkv.domain.shard.ShardMap;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -299,7 +301,7 @@ public final class AccessService implements AccessControl {
   public Decision permit(Caller caller, Action action, String object) {
     Decision decision =
         switch (caller) {
-          case Caller.Known known -> AccessPolicy.decide(known.rights(), action);
+          case Caller.Known known -> decide(known, action);
           case Caller.Peer _ ->
               action == Action.MANAGE_CLUSTER || !isEnabled()
                   ? Decision.ALLOWED
@@ -319,6 +321,18 @@ public final class AccessService implements AccessControl {
   @Override
   public KeyValueStore store(Caller caller) {
     return Root.of(caller.root()).over(guarded(caller));
+  }
+
+  @Override
+  public ShardMap shards() {
+    return stores.shards();
+  }
+
+  /** Decides as the policy does, but lets a user compact a shard that is its own. */
+  Decision decide(Caller caller, Action action) {
+    return action == Action.COMPACT && new Tenancy(caller, shards()).mayCompact()
+        ? Decision.ALLOWED
+        : AccessPolicy.decide(caller.rights(), action);
   }
 
   /** Returns the store with its own keys, whatever the caller takes for the root. */

@@ -284,17 +284,18 @@ final class GuardedStore implements KeyValueStore {
 
   @Override
   public CompletableFuture<WriteReply> compact(long revision) {
-    return compacting(() -> store.compact(revision));
+    return compacting(access.decide(caller, Action.COMPACT), () -> store.compact(revision));
   }
 
   @Override
   public CompletableFuture<WriteReply> leapAhead(long above) {
-    return compacting(() -> store.leapAhead(above));
+    return compacting(
+        AccessPolicy.decide(caller.rights(), Action.COMPACT), () -> store.leapAhead(above));
   }
 
-  private CompletableFuture<WriteReply> compacting(Supplier<CompletableFuture<WriteReply>> work) {
-    return AccessPolicy.decide(caller.rights(), Action.COMPACT)
-            instanceof Decision.Denied(Denial why)
+  private CompletableFuture<WriteReply> compacting(
+      Decision decision, Supplier<CompletableFuture<WriteReply>> work) {
+    return decision instanceof Decision.Denied(Denial why)
         ? denied(denied(Action.COMPACT, "", why))
         : work.get()
             .thenApply(

@@ -2,6 +2,7 @@ package io.raftkv.application.api;
 
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.shard.ShardMap;
 
 /**
  * Identifies callers and decides what they may do, in the same way for every API. The audit log
@@ -53,4 +54,9 @@ public interface AccessControl {
 
   /** Returns the locks and elections as the caller may use them. */
   Locks locks(Caller caller);
+
+  /** Returns the table of shards as this node knows it now. */
+  default ShardMap shards() {
+    return ShardMap.EMPTY;
+  }
 }

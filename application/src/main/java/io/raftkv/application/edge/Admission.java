@@ -7,6 +7,7 @@ import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.Watches;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.rooted.Root;
+import io.raftkv.application.rooted.Tenancy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Rights;
 import java.util.concurrent.CompletableFuture;
@@ -80,6 +81,21 @@ public sealed interface Admission {
     /** Returns what the caller may do, in terms of the keys of its {@link #store}. */
     public Rights rights() {
       return Root.of(caller.root()).toCaller(caller.rights());
+    }
+
+    /** Returns where the caller's keys are now. */
+    public Tenancy tenancy() {
+      return new Tenancy(caller, entrance.access().shards());
+    }
+
+    /**
+     * Returns the answer to a request that copies nothing but the caller's {@link #store}. A caller
+     * with a shard of its own needs only the right to read for that.
+     */
+    public Granted copyingOwnStore() {
+      return tenancy().ownShard() == null
+          ? this
+          : new Granted(entrance, caller, Action.READ_KEYS, name, judged);
     }
 
     /** Returns the key-value store as the caller may see it. */

@@ -55,6 +55,11 @@ public final class Entrance {
     return access.isEnabled();
   }
 
+  /** Returns whether the store has shards now. */
+  public boolean hasShards() {
+    return !access.shards().live().isEmpty();
+  }
+
   AccessControl access() {
     return access;
   }

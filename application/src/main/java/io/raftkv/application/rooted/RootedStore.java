@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The keys below a root, as a store of their own. The revisions are those of the whole store. */
+/** The keys below a root, as a store of their own. The revisions are those of their shard. */
 final class RootedStore implements KeyValueStore {
   private static final WriteReply TOO_LONG = new WriteReply.Refused(Refusal.TOO_LARGE);
 

@@ -1,59 +1,96 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.PageQuery;
-import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.trace.RequestTrace;
-import io.raftkv.application.visit.Sender;
-import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.ImageReply;
+import io.raftkv.application.visit.ImageVisit;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.state.HeldKeys;
 import io.raftkv.domain.state.KeyEntry;
-import java.util.List;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a shard that only other nodes have, read page by page, so that this node needs no
- * memory for them. Blocks while a page is on its way.
+ * The image of a shard that another node keeps. It is read page by page, so that this node needs no
+ * memory for the keys. Blocks while a page is on its way.
  */
 final class DistantKeys implements HeldKeys {
-  private static final int PAGE_KEYS = 5_000;
-  private static final long PAGE_BYTES = 2L << 20;
-  private static final Sender ITSELF = new Sender(null, 0, new RequestTrace("backup", null, false));
+  private static final Duration ANSWER = Duration.ofSeconds(10);
 
-  private final DistantPlace place;
-  private final long revision;
-  private int longestKeyBytes;
+  private final Holder holder;
+  private final ImageReply.Pinned pinned;
+  private final Future<?> renewals;
   private boolean isVoid;
 
-  DistantKeys(DistantPlace place) {
-    this.place = place;
-    this.revision =
-        page(place.shard().range(), 0, 1) instanceof PageReply.Page page ? page.storeRevision() : 0;
-    this.isVoid = revision == 0;
+  /** The node that keeps an image. */
+  private record Holder(ShardGroups groups, Shard shard, String address, UUID image) {
+    CompletableFuture<VisitReply> ask(ImageVisit question) {
+      return groups.distant().askNode(address, shard, question, ANSWER);
+    }
+
+    void tell(ImageVisit question) {
+      var _ = ask(question);
+    }
   }
 
-  private PageReply page(KeyRange range, long at, int limit) {
-    PageQuery query =
-        new PageQuery(List.of(range), at, false, limit, PAGE_BYTES, ReadConsistency.LINEARIZABLE);
-    return ((VisitReply.Listed) place.read(ITSELF, new StoreCall.Scan(query)).join()).reply();
+  private DistantKeys(Holder holder, ImageReply.Pinned pinned) {
+    this.holder = holder;
+    this.pinned = pinned;
+    long period = PinnedImages.KEPT.toMillis() / 4;
+    this.renewals =
+        holder
+            .groups()
+            .waiting()
+            .scheduleWithFixedDelay(
+                () -> holder.tell(new ImageVisit.Renew(holder.image())),
+                period,
+                period,
+                TimeUnit.MILLISECONDS);
+  }
+
+  /** Has the first node that can do so take an image; null if none can. */
+  static CompletableFuture<@Nullable HeldKeys> pin(
+      ShardGroups groups, Shard shard, ReadConsistency consistency) {
+    CompletableFuture<@Nullable HeldKeys> image = CompletableFuture.completedFuture(null);
+    for (String address : groups.distant().addresses(shard)) {
+      Holder holder = new Holder(groups, shard, address, UUID.randomUUID());
+      CompletableFuture<@Nullable HeldKeys> before = image;
+      image =
+          before.<@Nullable HeldKeys>thenCompose(
+              found -> found == null ? pin(holder, consistency) : before);
+    }
+    return image;
+  }
+
+  private static CompletableFuture<@Nullable HeldKeys> pin(
+      Holder holder, ReadConsistency consistency) {
+    return holder
+        .ask(new ImageVisit.Pin(holder.image(), consistency))
+        .<@Nullable HeldKeys>thenApply(
+            reply ->
+                reply instanceof ImageReply.Pinned pinned ? new DistantKeys(holder, pinned) : null);
   }
 
   @Override
   public KeyRanges held() {
-    return isVoid ? KeyRanges.NONE : KeyRanges.of(List.of(place.shard().range()));
+    return pinned.held();
   }
 
   @Override
   public long revision() {
-    return revision;
+    return pinned.revision();
   }
 
   @Override
   public int longestKeyBytes() {
-    return longestKeyBytes;
+    return pinned.longestKeyBytes();
   }
 
   @Override
@@ -65,17 +102,12 @@ final class DistantKeys implements HeldKeys {
   public void scan(KeyRange range, Predicate<KeyEntry> visitor) {
     KeyRange left = range;
     while (!isVoid) {
-      if (!(page(left, revision, PAGE_KEYS) instanceof PageReply.Page page)) {
+      if (!(holder.ask(new ImageVisit.Read(holder.image(), left)).join()
+          instanceof ImageReply.Page page)) {
         isVoid = true;
         return;
       }
-      for (KeyEntry entry : page.entries()) {
-        longestKeyBytes = Math.max(longestKeyBytes, entry.key().size());
-        if (!visitor.test(entry)) {
-          return;
-        }
-      }
-      if (!page.hasMore()) {
+      if (!page.entries().stream().allMatch(visitor) || !page.hasMore()) {
         return;
       }
       left = left.from(page.entries().getLast().key(), false);
@@ -84,6 +116,7 @@ final class DistantKeys implements HeldKeys {
 
   @Override
   public void close() {
-    // Nothing is open.
+    renewals.cancel(false);
+    holder.tell(new ImageVisit.Release(holder.image()));
   }
 }

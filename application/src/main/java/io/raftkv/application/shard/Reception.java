@@ -1,6 +1,7 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.group.Group;
+import io.raftkv.application.visit.ImageVisit;
 import io.raftkv.application.visit.Sender;
 import io.raftkv.application.visit.StoreCall;
 import io.raftkv.application.visit.SurveyVisit;
@@ -18,16 +19,18 @@ public final class Reception {
 
   private final ShardGroups groups;
   private final HostedWatches watches;
+  private final PinnedImages images;
 
   /** Creates the reception of the groups of this node. */
   public Reception(ShardGroups groups, HostedWatches watches) {
     this.groups = groups;
     this.watches = watches;
+    this.images = new PinnedImages(groups, PinnedImages.KEPT);
   }
 
   /** Answers a question. */
   public CompletableFuture<VisitReply> answer(Visit visit) {
-    Group group = groups.of(visit.shard());
+    Group group = visit.shard() == 0 ? groups.first() : groups.of(visit.shard());
     if (group == null
         || !(needsKeys(visit.question()) ? Part.isReady(group) : Part.takesPart(group))) {
       return CompletableFuture.completedFuture(ABSENT);
@@ -44,12 +47,15 @@ public final class Reception {
       case Visit.EndCopy(var lease) -> place.endCopy(lease).thenApply(VisitReply.CopyEnded::new);
       case Visit.Step(var command) -> place.submit(command).thenApply(VisitReply.Written::new);
       case SurveyVisit question -> groups.distant().survey().answer(place, question);
+      case ImageVisit question -> images.answer(group, question);
       case WatchVisit question -> watches.answer(visit.shard(), question);
     };
   }
 
   /** Returns whether the group of a new shard must not answer the question yet. */
   private static boolean needsKeys(Visit.Question question) {
-    return question instanceof Visit.Request || question instanceof WatchVisit;
+    return question instanceof Visit.Request
+        || question instanceof ImageVisit
+        || question instanceof WatchVisit;
   }
 }

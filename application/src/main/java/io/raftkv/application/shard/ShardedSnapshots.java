@@ -1,35 +1,35 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.BackupReply;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Snapshot;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.port.StateExport;
-import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.state.HeldKeys;
 import io.raftkv.domain.state.MergedState;
-import io.raftkv.domain.state.StateImage;
+import io.raftkv.domain.state.Territory;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Snapshots and backups over all groups. A backup holds all keys as those of a store without
- * shards, so each restore begins with one.
- */
+/** Snapshots and backups over all groups. A backup is one snapshot of all keys and the table. */
 public final class ShardedSnapshots implements Snapshots {
-  /** The number of times to try, in case keys are on their way from one group to another. */
-  private static final int ATTEMPTS = 50;
+  /** The time in which further attempts begin, after the first one has failed. */
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
 
-  private static final long PAUSE_MILLIS = 100;
+  private static final long PAUSE_MILLIS = 200;
+
+  /** A backup waits for other nodes, so it must not run on a thread that brings their answers. */
+  private static final Executor OWN_THREAD =
+      task -> Thread.ofPlatform().name("raftkv-backup").daemon().start(task);
 
   private final ShardGroups groups;
   private final StateExport export;
@@ -64,61 +64,73 @@ public final class ShardedSnapshots implements Snapshots {
 
   @Override
   public CompletableFuture<BackupReply> backup(Executor files) {
-    return Part.live(groups).isEmpty()
-        ? groups.first().snapshots().backup(files)
-        : backup(files, ATTEMPTS);
-  }
-
-  private CompletableFuture<BackupReply> backup(Executor files, int attempts) {
-    CompletableFuture<ReadBarrier.Reached> reached =
-        groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE);
-    for (Group group : shards()) {
-      reached =
-          reached.thenCombine(
-              group.readGate().whenReadable(ReadConsistency.LINEARIZABLE),
-              (before, now) -> before.refusal() == null ? now : before);
+    long attempt = groups.first().stateMachine().territory().attempt();
+    if (!hasAllKeysSince(attempt)) {
+      return ofAllGroups();
     }
-    return reached.thenComposeAsync(
-        now ->
-            now.refusal() == null
-                ? write(files, attempts)
-                : CompletableFuture.completedFuture(new BackupReply.Refused(now.refusal())),
-        files);
+    return groups
+        .first()
+        .snapshots()
+        .backup(files)
+        .thenCompose(
+            reply -> {
+              if (reply instanceof BackupReply.Opened opened && !hasAllKeysSince(attempt)) {
+                discard(opened);
+                return ofAllGroups();
+              }
+              return CompletableFuture.completedFuture(reply);
+            });
   }
 
-  /** Returns the keys of the shard, which other nodes send if this one does not have them. */
-  private HeldKeys keys(Shard shard) {
-    return switch (Part.own(shard, groups)) {
-      case LocalPlace(var _, long _, Group group) -> group.image();
-      case DistantPlace place -> new DistantKeys(place);
-    };
+  /** Returns whether the first group has all keys, and none has moved after that attempt. */
+  private boolean hasAllKeysSince(long attempt) {
+    Territory territory = groups.first().stateMachine().territory();
+    return territory.map().live().isEmpty() && territory.attempt() == attempt;
   }
 
-  private CompletableFuture<BackupReply> write(Executor files, int attempts) {
-    StateImage first = groups.first().image();
-    List<HeldKeys> others = new ArrayList<>();
+  private static void discard(BackupReply.Opened opened) {
     try {
-      Part.live(groups).forEach(shard -> others.add(keys(shard)));
-      MergedState merged = MergedState.of(first, others);
-      if (merged != null) {
-        Snapshot written = export.write(merged);
-        return CompletableFuture.completedFuture(
-            new BackupReply.Opened(written, written.contents().open(), null));
-      }
+      opened.contents().close();
     } catch (IOException e) {
-      if (!first.isVoid() && others.stream().noneMatch(HeldKeys::isVoid)) { // else keys have moved
-        return CompletableFuture.completedFuture(
-            new BackupReply.Failed("the backup could not be written: " + e.getMessage()));
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private CompletableFuture<BackupReply> ofAllGroups() {
+    return CompletableFuture.supplyAsync(this::write, OWN_THREAD);
+  }
+
+  private BackupReply write() {
+    long endNanos = 0;
+    for (boolean isFirst = true; ; isFirst = false) {
+      try (BackupCut cut = new BackupCut(groups)) {
+        return write(cut);
+      } catch (BackupCut.Missed e) {
+        endNanos = isFirst ? System.nanoTime() + PATIENCE.toNanos() : endNanos;
+        if (System.nanoTime() - endNanos > 0) {
+          return new BackupReply.Failed(e.getMessage() + "; see kvcli shard list, and try again");
+        }
+      } catch (RejectedExecutionException stopping) {
+        return new BackupReply.Refused(Refusal.SHUTTING_DOWN);
       }
-    } finally {
-      first.close();
-      others.forEach(HeldKeys::close);
+      // The pause is random, because two backups at once end each other's lull.
+      long pause = ThreadLocalRandom.current().nextLong(PAUSE_MILLIS);
+      var _ =
+          new CompletableFuture<>().completeOnTimeout(true, pause, TimeUnit.MILLISECONDS).join();
     }
-    if (attempts == 1) {
-      return CompletableFuture.completedFuture(new BackupReply.Refused(Refusal.MOVED));
+  }
+
+  private BackupReply write(BackupCut cut) throws BackupCut.Missed {
+    MergedState state = cut.take();
+    try {
+      Snapshot written = export.write(state);
+      return new BackupReply.Opened(written, written.contents().open(), cut.doubt());
+    } catch (IOException e) {
+      if (state.isVoid()) {
+        throw new BackupCut.Missed(
+            "a shard was lost to the backup: its node failed, or fast writes used up the memory");
+      }
+      return new BackupReply.Failed("the backup could not be written: " + e.getMessage());
     }
-    Executor later = CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS, files);
-    return CompletableFuture.runAsync(() -> {}, later)
-        .thenCompose(_ -> backup(files, attempts - 1));
   }
 }

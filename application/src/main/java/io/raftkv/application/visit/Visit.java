@@ -22,6 +22,7 @@ public record Visit(long shard, Question question) {
           EndCopy,
           Step,
           TakeClaim,
+          ImageVisit,
           WatchVisit,
           SurveyVisit {}
 

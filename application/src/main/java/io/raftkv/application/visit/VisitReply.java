@@ -29,6 +29,7 @@ public sealed interface VisitReply
         VisitReply.Claimed,
         VisitReply.Absent,
         VisitReply.Lost,
+        ImageReply,
         WatchReply,
         SurveyReply {
   /** Returns why a write was not done; null if it was done, or if this answers something else. */

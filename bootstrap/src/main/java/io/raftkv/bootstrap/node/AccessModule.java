@@ -96,7 +96,7 @@ final class AccessModule {
             stateMachine::directory,
             tokens,
             keyUse,
-            stores,
+            stores.in(() -> stateMachine.territory().map()),
             readGate,
             watches,
             audit,

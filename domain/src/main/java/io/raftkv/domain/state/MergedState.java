@@ -6,23 +6,18 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.ShardEntry;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The images of all groups as one state without shards. The keys of each group are as of the
- * image's revision. Everything else is that of the first group.
- */
+/** The keys of several groups as one state. Each group is read at a revision of its own. */
 public final class MergedState implements StateSource {
   private static final Comparator<Key> FIRST_TO_LAST =
       Comparator.nullsFirst(Comparator.naturalOrder());
 
-  private final StateImage first;
+  private final StateFrame frame;
   private final List<Part> parts;
   private final Map<Long, Lease> leases = new HashMap<>();
   private final View view;
@@ -30,38 +25,33 @@ public final class MergedState implements StateSource {
   /** The keys of a range, and the image that has them. */
   private record Part(KeyRange range, HeldKeys image) {}
 
-  private MergedState(StateImage first, List<Part> parts) {
-    this.first = first;
-    this.parts = parts;
-    first.leases().forEach(lease -> leases.put(lease.id(), lease));
+  /** Merges images that share no key, and must stay open meanwhile. Reads all keys once. */
+  public MergedState(StateFrame frame, List<? extends HeldKeys> images) {
+    this.frame = frame;
+    this.parts =
+        images.stream()
+            .flatMap(image -> image.held().parts().stream().map(range -> new Part(range, image)))
+            .sorted(Comparator.comparing(part -> part.range().from(), FIRST_TO_LAST))
+            .toList();
+    frame.leases().forEach(lease -> leases.put(lease.id(), lease));
     this.view = measure();
   }
 
-  /**
-   * Merges the images, which must stay open meanwhile. Reads all keys once.
-   *
-   * @return null if keys were on their way from one group to another, so that an image lacks them;
-   *     take other images then
-   */
-  public static @Nullable MergedState of(StateImage first, List<? extends HeldKeys> others) {
-    List<Part> parts = new ArrayList<>();
+  /** Returns whether exactly one image holds each key. Otherwise keys moved between the images. */
+  public static boolean isWhole(List<? extends HeldKeys> images) {
     KeyRanges known = KeyRanges.NONE;
-    List<HeldKeys> all = new ArrayList<>(List.of(first));
-    all.addAll(others);
-    for (HeldKeys image : all) {
-      KeyRanges held = image.held();
-      if (!known.and(held).isEmpty()) {
-        return null;
+    for (HeldKeys image : images) {
+      if (!known.and(image.held()).isEmpty()) {
+        return false;
       }
-      known = known.or(held);
-      held.parts().forEach(range -> parts.add(new Part(range, image)));
+      known = known.or(image.held());
     }
-    parts.sort(Comparator.comparing(part -> part.range().from(), FIRST_TO_LAST));
-    return known.isAll() ? new MergedState(first, parts) : null;
+    return known.isAll();
   }
 
   private View measure() {
     StateCheck check = new StateCheck();
+    shards().forEach(check::add);
     if (compacted() != Command.Compact.NEVER) {
       check.compactedTo(compacted());
     }
@@ -81,7 +71,7 @@ public final class MergedState implements StateSource {
         });
     directory().forEach(check::add);
     clients().forEach(check::add);
-    View from = first.view();
+    View from = frame.view();
     long revision = from.revision();
     for (Part part : parts) {
       revision = Math.max(revision, part.image().revision());
@@ -94,7 +84,7 @@ public final class MergedState implements StateSource {
         from.clockMillis(),
         check.hash(),
         from.storeId(),
-        false);
+        from.restored());
   }
 
   @Override
@@ -104,7 +94,7 @@ public final class MergedState implements StateSource {
 
   @Override
   public long compacted() {
-    return first.compacted();
+    return frame.compacted();
   }
 
   @Override
@@ -114,17 +104,17 @@ public final class MergedState implements StateSource {
 
   @Override
   public boolean isVoid() {
-    return first.isVoid() || parts.stream().anyMatch(part -> part.image().isVoid());
+    return parts.stream().anyMatch(part -> part.image().isVoid());
   }
 
   @Override
   public List<ShardEntry> shards() {
-    return List.of();
+    return frame.shards();
   }
 
   @Override
   public List<Lease> leases() {
-    return first.leases();
+    return frame.leases();
   }
 
   @Override
@@ -135,7 +125,7 @@ public final class MergedState implements StateSource {
           .scan(
               part.range(),
               entry -> {
-                goesOn[0] = !hasLease(entry, part.image()) || visitor.test(entry);
+                goesOn[0] = !hasLease(entry) || visitor.test(entry);
                 return goesOn[0];
               });
       if (!goesOn[0]) {
@@ -145,18 +135,18 @@ public final class MergedState implements StateSource {
   }
 
   /** Returns whether the key's lease, if it names one, still exists in the first group. */
-  private boolean hasLease(KeyEntry entry, HeldKeys image) {
+  private boolean hasLease(KeyEntry entry) {
     long id = entry.versioned().lease();
-    return image == first || id == Command.NO_LEASE || leases.containsKey(id);
+    return id == Command.NO_LEASE || leases.containsKey(id);
   }
 
   @Override
   public List<DirectoryEntry> directory() {
-    return first.directory();
+    return frame.directory();
   }
 
   @Override
   public List<ClientRequests> clients() {
-    return first.clients();
+    return frame.clients();
   }
 }

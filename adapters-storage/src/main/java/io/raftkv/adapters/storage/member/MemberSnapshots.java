@@ -139,6 +139,9 @@ public final class MemberSnapshots implements SnapshotStore {
   private @Nullable String damageBeforeTheFirstStart(SnapshotFolder folder)
       throws IOException, NewerFormatException {
     List<SnapshotFolder.Stored> stored = folder.newestFirst();
+    if (stored.isEmpty() && Files.exists(dataFolder.resolve(DataFolderNames.RESTORING))) {
+      return "the restore of " + dataFolder + " was interrupted; run raftkv restore again";
+    }
     if (stored.isEmpty() || Files.exists(memberFile(dataFolder))) {
       return null;
     }

@@ -28,11 +28,14 @@ import org.jspecify.annotations.Nullable;
 public final class LostQuorum {
   private final Path dataFolder;
   private final StoppedMember member;
-  private final SeedState state = new SeedState();
+  private final SeedState state;
+  private final boolean takesShards;
   private final List<SnapshotFolder.Stored> bad = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
 
-  private LostQuorum(Path dataFolder, StoppedMember member) {
+  private LostQuorum(Path dataFolder, StoppedMember member, SeedState state, boolean takesShards) {
+    this.state = state;
+    this.takesShards = takesShards;
     this.dataFolder = dataFolder;
     this.member = member;
   }
@@ -84,20 +87,29 @@ public final class LostQuorum {
   public static Result of(Path dataFolder, StoppedMember member, boolean dryRun, Progress progress)
       throws IOException {
     try {
-      return recover(dataFolder, member, dryRun, progress);
+      return recover(new LostQuorum(dataFolder, member, new SeedState(), false), dryRun, progress);
     } catch (NewerFormatException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
     }
   }
 
-  private static Result recover(
-      Path dataFolder, StoppedMember member, boolean dryRun, Progress progress)
+  /** Loads the newest state of any group, and changes no file. */
+  static Result read(Path dataFolder, StoppedMember member, SeedState into) throws IOException {
+    try {
+      return recover(new LostQuorum(dataFolder, member, into, true), true, Progress.NONE);
+    } catch (NewerFormatException e) {
+      return new Result.Refused(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Result recover(LostQuorum node, boolean dryRun, Progress progress)
       throws IOException, NewerFormatException {
+    Path dataFolder = node.dataFolder;
     String objection = OfflineFolder.objection(dataFolder);
     if (objection != null) {
       return new Result.Refused(objection);
     }
-    StoppedMember.Identity identity = member.identity();
+    StoppedMember.Identity identity = node.member.identity();
     if (identity == null) {
       return new Result.Refused(
           dataFolder
@@ -115,7 +127,7 @@ public final class LostQuorum {
       return lock == null
           ? new Result.Refused(
               dataFolder + " is in use by a running server; stop that first: kill -TERM, and wait")
-          : new LostQuorum(dataFolder, member).run(identity, dryRun, progress);
+          : node.run(identity, dryRun, progress);
     }
   }
 
@@ -142,6 +154,11 @@ public final class LostQuorum {
         String missing = missing(log, covered);
         if (missing != null) {
           yield refused(missing);
+        }
+        if (!takesShards
+            && !(state.territory().shards().isEmpty() && state.territory().held().isAll())) {
+          yield refused(
+              "the store has shards, and one node may lack some: run raftkv recover --to-backup FILE with the data folders of all nodes that are left, and restore that file");
         }
         Report report =
             new Report(

@@ -42,7 +42,12 @@ final class Occupants {
         case DataFolderNames.LOG -> add(found, name, names(entry), Occupants::isLock);
         case DataFolderNames.SNAPSHOTS ->
             add(found, name, names(entry), SnapshotFolder::isUnfinished);
-        case LOST_AND_FOUND -> {}
+        case LOST_AND_FOUND, DataFolderNames.RESTORING -> {}
+        case DataFolderNames.SHARDS -> {
+          if (!Files.exists(dataFolder.resolve(DataFolderNames.RESTORING))) {
+            found.add(name + "/");
+          }
+        }
         default -> found.add(name + "/");
       }
     }

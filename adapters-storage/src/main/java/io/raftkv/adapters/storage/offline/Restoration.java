@@ -44,6 +44,23 @@ public final class Restoration {
      */
     record Restored(String file, long bytes, SnapshotSummary summary, AccessDirectory directory)
         implements Result {}
+
+    /**
+     * The folder is ready for a server, from a backup with shards.
+     *
+     * @param summary describes the whole backup
+     * @param shards the number of shards in the backup
+     * @param own the shards that the folder has besides the first group
+     * @param keys the number of keys in the folder
+     */
+    record FromShards(
+        SnapshotSummary summary, int shards, List<Long> own, long keys, AccessDirectory directory)
+        implements Result {
+      /** Copies the list. */
+      public FromShards {
+        own = List.copyOf(own);
+      }
+    }
   }
 
   /**
@@ -109,18 +126,18 @@ public final class Restoration {
     if (!occupants.isEmpty()) {
       return occupied(dataFolder.toString(), occupants);
     }
+    return into(dataFolder, from, source(in, progress), restored);
+  }
+
+  static SnapshotReader.Source source(InputStream in, Progress progress) {
     ReadableByteChannel channel = Channels.newChannel(in);
-    return into(
-        dataFolder,
-        from,
-        buffer -> {
-          int start = buffer.position();
-          while (buffer.hasRemaining() && channel.read(buffer) >= 0) {
-            // Read until the buffer is full or the stream ends.
-          }
-          progress.advance(buffer.position() - start);
-        },
-        restored);
+    return buffer -> {
+      int start = buffer.position();
+      while (buffer.hasRemaining() && channel.read(buffer) >= 0) {
+        // Read until the buffer is full or the stream ends.
+      }
+      progress.advance(buffer.position() - start);
+    };
   }
 
   private static Result into(
@@ -146,8 +163,7 @@ public final class Restoration {
       throws IOException {
     try (Closeable lock = log.tryLock(DataFolderNames.LOCK)) {
       if (lock == null) {
-        return new Result.Refused(
-            name + " is in use by a server or another restore; restore into a new folder");
+        return inUse(name);
       }
       List<String> occupants = Occupants.of(log, snapshots);
       if (!occupants.isEmpty()) {
@@ -168,11 +184,16 @@ public final class Restoration {
     }
   }
 
-  private static Result newer(String from, NewerFormatException e) {
+  static Result inUse(String name) {
+    return new Result.Refused(
+        name + " is in use by a server or another restore; restore into a new folder");
+  }
+
+  static Result newer(String from, NewerFormatException e) {
     return new Result.Refused(String.valueOf(e.in(from).getMessage()));
   }
 
-  private static Result malformed(String from, MalformedSnapshotException e) {
+  static Result malformed(String from, MalformedSnapshotException e) {
     return new Result.Refused(
         from
             + " is not a whole snapshot: at offset "

@@ -11,6 +11,7 @@ import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateMachine;
+import io.raftkv.domain.state.Territory;
 import io.raftkv.domain.state.View;
 import java.io.IOException;
 
@@ -26,6 +27,10 @@ final class SeedState {
 
   RecoveryTarget target() {
     return RecoveryTarget.of(state);
+  }
+
+  Territory territory() {
+    return machine.territory();
   }
 
   View view() {

@@ -8,17 +8,21 @@ import io.raftkv.domain.access.DirectoryEntry;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.state.ClientRequests;
 import io.raftkv.domain.state.Lease;
+import io.raftkv.domain.state.ShardLayout;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateDigest;
 import io.raftkv.domain.state.StateSink;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -28,7 +32,12 @@ import java.util.Map;
  * @param expiring the number of keys with a time to live
  */
 public record SnapshotContents(
-    SnapshotSummary summary, long bytes, long expiring, long users, long apiKeys) {
+    SnapshotSummary summary,
+    long bytes,
+    long expiring,
+    long users,
+    long apiKeys,
+    ShardLayout layout) {
   private static final int PIECE_BYTES = 1 << 16;
 
   /**
@@ -72,7 +81,12 @@ public record SnapshotContents(
             },
             counter);
     return new SnapshotContents(
-        SnapshotSummary.of(header), bytes[0], counter.expiring, counter.users, counter.apiKeys);
+        SnapshotSummary.of(header),
+        bytes[0],
+        counter.expiring,
+        counter.users,
+        counter.apiKeys,
+        ShardLayout.of(counter.shards));
   }
 
   /** Checks the state as a restore does, and counts its parts. */
@@ -80,6 +94,8 @@ public record SnapshotContents(
     private final StateCheck check = new StateCheck();
     private final KeySink keys;
     private final Map<Long, Long> leaseMillis = new HashMap<>();
+    private final List<ShardEntry> shards = new ArrayList<>();
+    private KeyRanges held = KeyRanges.ALL;
     private long expiring;
     private long users;
     private long apiKeys;
@@ -110,7 +126,9 @@ public record SnapshotContents(
         long lease) {
       check.add(key, value, version, createRevision, modRevision, deadlineMillis, lease);
       expiring += deadlineMillis == Command.NO_DEADLINE ? 0 : 1;
-      keys.key(key, value, deadlineMillis, leaseMillis.getOrDefault(lease, 0L));
+      if (held.contains(key)) { // others are outdated copies of keys that have moved
+        keys.key(key, value, deadlineMillis, leaseMillis.getOrDefault(lease, 0L));
+      }
     }
 
     @Override
@@ -128,6 +146,10 @@ public record SnapshotContents(
     @Override
     public void add(ShardEntry entry) {
       check.add(entry);
+      shards.add(entry);
+      if (entry instanceof ShardEntry.Holding holding) {
+        held = holding.held();
+      }
     }
 
     @Override

@@ -17,5 +17,11 @@ public final class DataFolderNames {
   /** The file that names the cluster and the node to which the data folder belongs. */
   public static final String MEMBER = "member.properties";
 
+  /** The folder with a folder for each shard of this node. */
+  public static final String SHARDS = "shards";
+
+  /** The folder in which a restore sorts keys by shard. It exists until the restore is done. */
+  public static final String RESTORING = "restoring";
+
   private DataFolderNames() {}
 }

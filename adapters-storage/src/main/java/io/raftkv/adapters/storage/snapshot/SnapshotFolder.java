@@ -9,6 +9,7 @@ import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateSink;
+import io.raftkv.domain.state.StateSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -178,7 +179,7 @@ public final class SnapshotFolder {
    *
    * @throws IOException if the disk fails or is full; the unfinished file is removed
    */
-  public Written write(StateImage image, long nowMillis) throws IOException {
+  public Written write(StateSource image, long nowMillis) throws IOException {
     return write(image, new SnapshotHeader(image.view(), nowMillis), () -> {});
   }
 
@@ -191,7 +192,7 @@ public final class SnapshotFolder {
 
   /**
    * Writes the image as a seed, the snapshot that a new log starts from. Works as {@link
-   * #write(StateImage, long)}.
+   * #write(StateSource, long)}.
    *
    * @param beforeNamed runs when the snapshot is on disk but has no final name yet; if it fails,
    *     the snapshot is removed
@@ -200,7 +201,7 @@ public final class SnapshotFolder {
     return write(image, new SnapshotHeader(image.view(), nowMillis).asRestored(), beforeNamed);
   }
 
-  private Written write(StateImage image, SnapshotHeader header, Step beforeNamed)
+  private Written write(StateSource image, SnapshotHeader header, Step beforeNamed)
       throws IOException {
     long index = image.view().appliedIndex();
     String name = name(index);

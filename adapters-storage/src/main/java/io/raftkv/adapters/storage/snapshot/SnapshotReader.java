@@ -8,11 +8,13 @@ import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.state.ClientRequests;
 import io.raftkv.domain.state.Lease;
 import io.raftkv.domain.state.StateDigest;
 import io.raftkv.domain.state.StateSink;
 import io.raftkv.domain.state.View;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -99,6 +101,35 @@ public final class SnapshotReader {
         return header;
       }
     }
+  }
+
+  /** Reads only the entries about shards, which come before all keys. */
+  public static List<ShardEntry> shards(Source source)
+      throws IOException, MalformedSnapshotException, NewerFormatException {
+    SnapshotReader reader = new SnapshotReader(source);
+    var _ = reader.header();
+    List<ShardEntry> entries = new ArrayList<>();
+    while (true) {
+      Block block = reader.nextBlock();
+      if (block.type() == SnapshotFormat.SHARDS) {
+        parse(
+            block.payload(),
+            block.start(),
+            () -> entries.add(ShardEntryCodec.entry(block.payload())));
+      } else if (block.type() != SnapshotFormat.FLOOR) {
+        return entries;
+      }
+    }
+  }
+
+  /** Returns whether the snapshot has entries about shards. The stream stays where it is. */
+  public static boolean hasShards(BufferedInputStream in) throws IOException {
+    int length = SnapshotFormat.MAGIC_BYTES + Short.BYTES;
+    in.mark(length);
+    ByteBuffer start = ByteBuffer.wrap(in.readNBytes(length));
+    in.reset();
+    return start.remaining() == length
+        && start.getShort(SnapshotFormat.MAGIC_BYTES) == SnapshotFormat.VERSION;
   }
 
   /** Returns whether a file that begins like this may be a snapshot, of any format version. */

@@ -108,6 +108,7 @@ final class RestorationTest {
     disk.replace("snapshots", left);
     disk.replace("wal", Map.of("LOCK", new byte[0]));
     switch (restore(disk)) {
+      case Restoration.Result.FromShards other -> throw new AssertionError(other);
       case Restoration.Result.Restored restored -> {
         assertEquals(snapshot.length, restored.bytes(), what);
         assertEquals(1, disk.contents("snapshots").size(), what);

@@ -1,9 +1,11 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.offline.Restoration;
+import io.raftkv.adapters.storage.offline.ShardRestoration;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
 import io.raftkv.application.duration.GoDuration;
 import io.raftkv.bootstrap.tools.ArchiveOptions.Archive;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +41,7 @@ import picocli.CommandLine.Option;
     })
 final class DrillCommand implements Callable<Integer> {
   private final Tools tools;
+  private Duration served = Duration.ZERO;
 
   @Option(
       names = "--from",
@@ -92,15 +95,45 @@ final class DrillCommand implements Callable<Integer> {
       if (archive.bytes() >= 0) {
         progress.expect(archive.bytes());
       }
+      BufferedInputStream contents = new BufferedInputStream(archive.contents());
+      ShardRestoration.Trial trial =
+          (restored, expected) -> serve(archive.name(), restored, expected);
+      Restoration.Result result =
+          ShardRestoration.isFor(contents)
+              ? ShardRestoration.onTrial(contents, name, folder, trial, progress)
+              : Restoration.onTrial(contents, name, data, progress);
       summary =
-          switch (Restoration.onTrial(archive.contents(), name, data, progress)) {
-            case Restoration.Result.Restored restored -> restored.summary();
+          switch (result) {
+            case Restoration.Result.Restored restored -> {
+              trial.run(data, restored.summary());
+              yield restored.summary();
+            }
+            case Restoration.Result.FromShards tried -> tried.summary();
             case Restoration.Result.Refused(String reason) ->
                 throw new ToolFault(ToolFault.FAILED, reason);
           };
       taken = archive.takenAt(summary.createdAtMillis());
     }
-    Duration restored = since(began);
+
+    Duration age = Duration.between(taken, Instant.now()).truncatedTo(ChronoUnit.SECONDS);
+    return List.of(
+        name + " is good",
+        "taken at " + taken + ", " + GoDuration.format(age) + " ago",
+        "restored within "
+            + GoDuration.format(since(began).minus(served))
+            + ", read through a server within "
+            + GoDuration.format(served),
+        ReportText.count(summary.keys(), "key")
+            + " at revision "
+            + summary.revision()
+            + ", state hash "
+            + summary.hash().hex()
+            + ", as the backup says");
+  }
+
+  /** Reads a restored folder through a server. Fails unless it has the expected state. */
+  private void serve(String name, Path data, SnapshotSummary summary) throws IOException {
+    long began = System.nanoTime();
     DrilledServer.Seen seen;
     try (DrilledServer server = DrilledServer.start(data, tools.servers())) {
       seen = server.read();
@@ -112,20 +145,7 @@ final class DrillCommand implements Callable<Integer> {
           ToolFault.FAILED,
           "a server with " + name + " has " + seen + ", but the backup says " + expected);
     }
-    Duration age = Duration.between(taken, Instant.now()).truncatedTo(ChronoUnit.SECONDS);
-    return List.of(
-        name + " is good",
-        "taken at " + taken + ", " + GoDuration.format(age) + " ago",
-        "restored within "
-            + GoDuration.format(restored)
-            + ", read through a server within "
-            + GoDuration.format(since(began).minus(restored)),
-        ReportText.count(summary.keys(), "key")
-            + " at revision "
-            + summary.revision()
-            + ", state hash "
-            + summary.hash().hex()
-            + ", as the backup says");
+    served = served.plus(since(began));
   }
 
   private static Duration since(long nanos) {

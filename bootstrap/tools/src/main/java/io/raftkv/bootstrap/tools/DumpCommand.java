@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.tools;
 import io.raftkv.adapters.storage.offline.Dump;
 import io.raftkv.adapters.storage.offline.DumpSink;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.StoredShards;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Path;
@@ -92,7 +93,16 @@ final class DumpCommand implements Callable<Integer> {
       tools.flush();
     }
     return switch (result) {
-      case Dump.Result.Whole _ -> 0;
+      case Dump.Result.Whole _ -> {
+        Path file = place.file;
+        if (file != null && StoredShards.isPartial(file)) {
+          tools.say(
+              "raftkv dump",
+              file
+                  + " is the snapshot of one group: it lacks the keys of other shards, or has outdated copies of them; dump a backup to see all keys");
+        }
+        yield 0;
+      }
       case Dump.Result.Torn(String file, long offset, long bytes) -> {
         tools.say(
             "raftkv dump",

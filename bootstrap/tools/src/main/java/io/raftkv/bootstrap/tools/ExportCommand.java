@@ -3,9 +3,12 @@ package io.raftkv.bootstrap.tools;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
+import io.raftkv.adapters.storage.offline.ShardRestoration;
+import io.raftkv.adapters.storage.offline.SnapshotContents;
 import io.raftkv.bootstrap.tools.ArchiveOptions.Archive;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import java.io.IOException;
 import java.io.Writer;
@@ -66,7 +69,7 @@ final class ExportCommand implements Callable<Integer> {
     byte[] start = prefix.getBytes(StandardCharsets.UTF_8);
     try (Archive archive = archives.open(from, tools.in());
         TerminalProgress progress = tools.progressBesideOutput("Exporting")) {
-      var _ =
+      SnapshotContents contents =
           ArchiveReading.of(
               archive,
               progress,
@@ -76,6 +79,10 @@ final class ExportCommand implements Callable<Integer> {
                 }
               },
               "do not use the keys that were printed");
+      if (!contents.layout().held().covers(KeyRange.prefix(start))) {
+        tools.flush();
+        throw new ToolFault(ToolFault.FAILED, ShardRestoration.partial(archive.name()));
+      }
     }
     tools.flush();
     return 0;

@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * The folders of one group of a stopped node: the first group's, or those of a shard. Each shard
  * has folders like those of a node, below {@code shards}.
  *
- * @param name the name of the shard for messages; empty for the first group
+ * @param shard the id of the shard; 0 for the first group
  * @param raft the folder of the Raft log; null for the server's default
  */
-record NodeFolders(String name, Path data, @Nullable Path raft) {
+record NodeFolders(long shard, Path data, @Nullable Path raft) {
   private static final String SHARDS = "shards";
 
   /** Returns the folders of all shards, in the order of their numbers. */
@@ -28,13 +28,15 @@ record NodeFolders(String name, Path data, @Nullable Path raft) {
       try (Stream<Path> folders = Files.list(shards)) {
         folders
             .map(folder -> String.valueOf(folder.getFileName()))
-            .filter(id -> id.matches("[0-9]{1,18}"))
+            .filter(id -> id.matches("[1-9][0-9]{0,17}"))
             .sorted((one, other) -> Long.compare(Long.parseLong(one), Long.parseLong(other)))
             .forEach(
                 id ->
                     found.add(
                         new NodeFolders(
-                            "shard " + id, shards.resolve(id), raft.resolve(SHARDS).resolve(id))));
+                            Long.parseLong(id),
+                            shards.resolve(id),
+                            raft.resolve(SHARDS).resolve(id))));
       }
     }
     return found;
@@ -46,10 +48,10 @@ record NodeFolders(String name, Path data, @Nullable Path raft) {
 
   /** Returns the lines, indented below the name of the shard. */
   List<String> title(List<String> lines) {
-    if (name.isEmpty()) {
+    if (shard == 0) {
       return lines;
     }
-    List<String> titled = new ArrayList<>(List.of(name + ":"));
+    List<String> titled = new ArrayList<>(List.of("shard " + shard + ":"));
     lines.forEach(line -> titled.add("  " + line));
     return titled;
   }

@@ -1,9 +1,10 @@
 package io.raftkv.bootstrap.tools;
 
-import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.offline.IoFault;
 import io.raftkv.adapters.storage.offline.LostQuorum;
+import io.raftkv.adapters.storage.offline.ShardRecovery;
 import io.raftkv.application.port.StoppedMember;
+import io.raftkv.domain.shard.Shard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +28,8 @@ import picocli.CommandLine.Parameters;
       "Other nodes of the old cluster may have acknowledged writes that this one lacks. Recover the"
           + " node whose last entry has the highest term, and of these the highest index; --dry-run"
           + " shows both. If the command is interrupted, run it again.",
+      "",
+      "For a cluster with shards, use --to-backup with the folders of all nodes that are left, and restore that backup.",
       ""
     },
     footer = {
@@ -37,27 +40,39 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  raftkv recover --force-new-cluster --dry-run /var/lib/raftkv",
-      "  raftkv recover --force-new-cluster /var/lib/raftkv --raft-dir /disk2/raft"
+      "  raftkv recover --force-new-cluster /var/lib/raftkv --raft-dir /disk2/raft",
+      "  raftkv recover --to-backup rescued.rkv n1/data n4/data"
     })
 final class RecoverCommand implements Callable<Integer> {
   private final Tools tools;
 
   @Parameters(
       paramLabel = "DATA_DIR",
-      description = "the data folder of the stopped node (its storage.data_dir)")
-  private Path dataDir = Path.of("");
+      arity = "1..*",
+      description =
+          "the data folder of the stopped node (its storage.data_dir); several with --to-backup")
+  private List<Path> dataDirs = new ArrayList<>();
 
   @Option(
-      names = "--force-new-cluster",
-      required = true,
-      description = "confirm that the old cluster is given up")
+      names = "--to-backup",
+      paramLabel = "FILE",
+      description = "write a backup from the newest replica of each shard, and change no folder")
+  private @Nullable Path backup;
+
+  @Option(
+      names = "--accept-missing",
+      description = "with --to-backup: give up the keys of shards that no folder has")
+  private boolean acceptsMissing;
+
+  @Option(names = "--force-new-cluster", description = "confirm that the old cluster is given up")
   private boolean forceNewCluster;
 
   @Option(
       names = "--raft-dir",
       paramLabel = "DIR",
-      description = "the folder of the node's Raft log (its raft.raft_dir). Default: DATA_DIR/raft")
-  private @Nullable Path raftDir;
+      description =
+          "the folder of the node's Raft log (its raft.raft_dir), once for each DATA_DIR. Default: DATA_DIR/raft")
+  private List<Path> raftDirs = new ArrayList<>();
 
   @Option(names = "--dry-run", description = "show what would be recovered, and change nothing")
   private boolean dryRun;
@@ -68,24 +83,75 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (!raftDirs.isEmpty() && raftDirs.size() != dataDirs.size()) {
+      throw usage("give --raft-dir once for each DATA_DIR, in the same order");
+    }
+    if (backup != null) {
+      toBackup(backup);
+      return 0;
+    }
     if (!forceNewCluster) {
-      throw new ToolFault(
-          ToolFault.USAGE, "--force-new-cluster must not be false; see raftkv recover --help");
+      throw usage("give --force-new-cluster, or --to-backup for a cluster with shards");
     }
-    // The shards come first: after an interruption, the next run finds the rest.
-    for (NodeFolders shard : NodeFolders.ofShards(dataDir, raftDir)) {
-      if (Files.exists(MemberSnapshots.memberFile(shard.data()))) {
-        LostQuorum.Result.Recovered recovered = recover(shard);
-        print(shard.title(found(recovered.report())));
-      }
+    if (dataDirs.size() > 1 || acceptsMissing) {
+      throw usage("several folders and --accept-missing go with --to-backup");
     }
-    LostQuorum.Result.Recovered recovered = recover(new NodeFolders("", dataDir, raftDir));
+    LostQuorum.Result.Recovered recovered = recover(node(0));
     LostQuorum.Kept kept = recovered.kept();
     List<String> lines = new ArrayList<>(found(recovered.report()));
     lines.addAll(kept == null ? List.of("Nothing was changed") : next(kept));
     lines.addAll(kept == null ? List.of() : ReturnedKeys.lines(recovered.report().directory()));
     print(lines);
     return 0;
+  }
+
+  private static ToolFault usage(String what) {
+    return new ToolFault(ToolFault.USAGE, what + "; see raftkv recover --help");
+  }
+
+  private NodeFolders node(int index) {
+    return new NodeFolders(0, dataDirs.get(index), raftDirs.isEmpty() ? null : raftDirs.get(index));
+  }
+
+  private void toBackup(Path file) throws IOException {
+    if (Files.exists(file)) {
+      throw new ToolFault(ToolFault.FAILED, file + " exists; name a new file");
+    }
+    ShardRecovery recovery = new ShardRecovery();
+    for (int i = 0; i < dataDirs.size(); i++) {
+      NodeFolders node = node(i);
+      List<NodeFolders> groups = new ArrayList<>(List.of(node));
+      groups.addAll(NodeFolders.ofShards(node.data(), node.raft()));
+      for (NodeFolders group : groups) {
+        String objection = recovery.add(group.shard(), group.data(), group.member());
+        if (objection != null) {
+          throw new ToolFault(ToolFault.FAILED, objection);
+        }
+      }
+    }
+    print(recovery.describe());
+    List<ShardRecovery.Gap> gaps = recovery.gaps();
+    tools.print(gaps.stream().map(RecoverCommand::missing).toList());
+    if (!gaps.isEmpty() && !acceptsMissing) {
+      throw new ToolFault(
+          ToolFault.FAILED,
+          "keys are missing, and nothing was written; add the folder of a node that had them, restore an earlier backup, or give them up with --accept-missing");
+    }
+    print(
+        dryRun
+            ? List.of("Nothing was written")
+            : List.of(
+                "Wrote " + ReportText.count(recovery.write(file), "key") + " to " + file,
+                "Restore it into new folders with raftkv restore. Never start the old nodes again"));
+  }
+
+  private static String missing(ShardRecovery.Gap gap) {
+    Shard shard = gap.shard();
+    return "missing: "
+        + TextRecords.range(gap.range())
+        + (shard == null
+            ? ""
+            : " of shard " + shard.id() + ", which was on " + ShardText.nodes(shard));
   }
 
   private void print(List<String> lines) {
@@ -152,7 +218,7 @@ final class RecoverCommand implements Callable<Integer> {
         "The log was moved to " + kept.logAside() + ", the identity to " + kept.identityAside(),
         "Remove both once the new cluster runs and has a backup: nothing reads them any more",
         "Start this node with --storage.data-dir="
-            + dataDir
+            + dataDirs.getFirst()
             + " --raft.enabled --raft.bootstrap --raft.node-id=ID --raft.raft-addr=HOST:PORT: it"
             + " creates a new cluster",
         "Start the other nodes with empty folders and --raft.join-addr=URL of this node. Never"

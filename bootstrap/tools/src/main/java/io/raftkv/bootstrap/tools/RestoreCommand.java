@@ -1,11 +1,14 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.offline.IoFault;
+import io.raftkv.adapters.storage.offline.NewCluster;
 import io.raftkv.adapters.storage.offline.Restoration;
+import io.raftkv.adapters.storage.offline.ShardRestoration;
 import io.raftkv.adapters.storage.offline.SnapshotContents;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
 import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.bootstrap.tools.ArchiveOptions.Archive;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +27,8 @@ import picocli.CommandLine.Option;
           + " the folder, alone or as the first node of a new cluster. The folder must be empty, or"
           + " not exist. An interrupted restore leaves no data in it, or all of them: run it"
           + " again.",
+      "",
+      "A backup with shards becomes one plain store. To keep the shards, restore it on every node with --node-id and --initial-cluster.",
       ""
     },
     footer = {
@@ -56,6 +61,8 @@ final class RestoreCommand implements Callable<Integer> {
       description = "verify the backup, show what it holds, and write nothing")
   private boolean dryRun;
 
+  @Mixin private ClusterOptions nodes = new ClusterOptions();
+
   @Mixin private ArchiveOptions archives = new ArchiveOptions();
 
   RestoreCommand(Tools tools) {
@@ -70,6 +77,7 @@ final class RestoreCommand implements Callable<Integer> {
           ToolFault.USAGE,
           "--data-dir is missing: the folder to create; see raftkv restore --help");
     }
+    NewCluster cluster = nodes.cluster();
     String objection = folder == null ? null : Restoration.objection(folder);
     if (objection != null) {
       throw new ToolFault(ToolFault.FAILED, objection);
@@ -78,7 +86,7 @@ final class RestoreCommand implements Callable<Integer> {
       if (folder == null || dryRun) {
         tell(archive);
       } else {
-        restore(archive, folder);
+        restore(archive, folder, cluster);
       }
     } catch (IOException e) {
       if (dryRun) {
@@ -99,6 +107,9 @@ final class RestoreCommand implements Callable<Integer> {
     try (TerminalProgress progress = tools.progress("Verifying")) {
       contents = ArchiveReading.of(archive, progress, (_, _, _, _) -> {}, "restore another one");
     }
+    if (!contents.layout().held().isAll()) {
+      throw new ToolFault(ToolFault.FAILED, ShardRestoration.partial(archive.name()));
+    }
     SnapshotSummary summary = contents.summary();
     tools.print(
         List.of(
@@ -115,25 +126,36 @@ final class RestoreCommand implements Callable<Integer> {
                 + ReportText.count(contents.apiKeys(), "API key"),
             "state hash "
                 + summary.hash().hex()
-                + StoreIdentity.name(summary.storeId()).map(s -> ", store " + s).orElse(""),
-            "Nothing was written"));
+                + StoreIdentity.name(summary.storeId()).map(s -> ", store " + s).orElse("")));
+    tools.print(contents.layout().map().live().stream().map(ShardText::row).toList());
+    tools.print(List.of("Nothing was written"));
   }
 
-  private void restore(Archive archive, Path folder) throws IOException {
+  private void restore(Archive archive, Path folder, @Nullable NewCluster cluster)
+      throws IOException {
     Restoration.Result result;
     try (TerminalProgress progress = tools.progress("Restoring")) {
-      if (archive.plainFile().isPresent()) {
+      BufferedInputStream contents = new BufferedInputStream(archive.contents());
+      boolean hasShards = ShardRestoration.isFor(contents);
+      if (!hasShards && archive.plainFile().isPresent()) {
         result = Restoration.of(archive.plainFile().get(), folder, progress);
       } else {
         if (archive.bytes() >= 0) {
           progress.expect(archive.bytes());
         }
-        result = Restoration.of(archive.contents(), archive.name(), folder, progress);
+        result =
+            hasShards
+                ? ShardRestoration.of(contents, archive.name(), folder, cluster, progress)
+                : Restoration.of(contents, archive.name(), folder, progress);
       }
     }
     switch (result) {
       case Restoration.Result.Refused(String reason) ->
           throw new ToolFault(ToolFault.FAILED, reason);
+      case Restoration.Result.FromShards restored -> {
+        tools.print(lines(restored, folder, cluster));
+        tools.print(ReturnedKeys.lines(restored.directory()));
+      }
       case Restoration.Result.Restored restored -> {
         SnapshotSummary summary = restored.summary();
         tools.print(
@@ -152,5 +174,38 @@ final class RestoreCommand implements Callable<Integer> {
         tools.print(ReturnedKeys.lines(restored.directory()));
       }
     }
+  }
+
+  private static List<String> lines(
+      Restoration.Result.FromShards restored, Path folder, @Nullable NewCluster cluster) {
+    String keys = ReportText.count(restored.summary().keys(), "key");
+    String shards = ReportText.count(restored.shards(), "shard");
+    String start = "Start the server with --storage.data-dir=" + folder;
+    if (restored.shards() == 0) {
+      return List.of("Restored " + keys + " at revision " + restored.summary().revision(), start);
+    }
+    if (cluster == null) {
+      return List.of(
+          "Restored " + keys + " as one store without shards",
+          "To keep the backup's "
+              + shards
+              + ", restore it on every node with --node-id and --initial-cluster",
+          start);
+    }
+    return List.of(
+        "Restored "
+            + restored.keys()
+            + " of "
+            + keys
+            + " for node "
+            + cluster.nodeId()
+            + ": the first group, and "
+            + restored.own().size()
+            + " of "
+            + shards
+            + " "
+            + restored.own(),
+        "Restore the same backup with the same options on all other nodes: they get the other shards",
+        start);
   }
 }

@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.tools;
 
 import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.shard.Arrival;
+import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.HexFormat;
 import java.util.Locale;
@@ -84,5 +85,14 @@ final class ShardText {
       case ClaimStep.Forget(var id) -> "txn=" + id;
       case ClaimStep.Pause(long millis) -> "ms=" + millis;
     };
+  }
+
+  /** Describes a shard of the table. */
+  static String row(Shard shard) {
+    return "shard " + shard.id() + ": " + TextRecords.range(shard.range()) + " on " + nodes(shard);
+  }
+
+  static String nodes(Shard shard) {
+    return Quoted.line(String.join(", ", shard.replicas().keySet()));
   }
 }

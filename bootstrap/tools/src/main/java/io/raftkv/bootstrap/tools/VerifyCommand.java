@@ -1,8 +1,10 @@
 package io.raftkv.bootstrap.tools;
 
+import io.raftkv.adapters.storage.member.FirstMembers;
 import io.raftkv.adapters.storage.offline.FolderReport;
 import io.raftkv.adapters.storage.offline.MemberReport;
 import io.raftkv.adapters.storage.offline.MemberVerification;
+import io.raftkv.adapters.storage.offline.StoredShards;
 import io.raftkv.adapters.storage.offline.Verification;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -56,7 +58,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<ToolFault> faults = new ArrayList<>(verify(new NodeFolders("", dataDir, raftDir)));
+    List<ToolFault> faults = new ArrayList<>(verify(new NodeFolders(0, dataDir, raftDir)));
     for (NodeFolders shard : NodeFolders.ofShards(dataDir, raftDir)) {
       faults.addAll(verify(shard));
     }
@@ -74,14 +76,18 @@ final class VerifyCommand implements Callable<Integer> {
     }
     return switch (result) {
       case MemberVerification.Result.NoMember _ -> {
-        if (group.name().isEmpty()) {
-          alone();
+        // A shard without a member was just restored, or has never been used.
+        if (group.shard() == 0 || !FirstMembers.of(group.data()).isEmpty()) {
+          alone(group);
         }
-        yield List.of(); // a shard whose folder has never been used
+        yield List.of();
       }
       case MemberVerification.Result.Unusable(String reason) ->
           List.of(new ToolFault(ToolFault.FAILED, reason));
       case MemberVerification.Result.Verified(MemberReport report) -> {
+        if (group.shard() == 0 && report.damage().isEmpty()) {
+          tools.print(absentShards(group, report.identity().nodeId()));
+        }
         tools.print(group.title(MemberText.of(report)));
         yield report.damage().isEmpty() ? List.of() : List.of(damage(group, report));
       }
@@ -101,16 +107,31 @@ final class VerifyCommand implements Callable<Integer> {
                     + " join with empty folders"));
   }
 
-  private void alone() throws IOException {
+  /** Returns a line for each shard of the table that this node has no files of. */
+  private List<String> absentShards(NodeFolders first, String nodeId) throws IOException {
+    List<Long> here =
+        NodeFolders.ofShards(dataDir, raftDir).stream().map(NodeFolders::shard).toList();
+    return StoredShards.table(dataDir, first.member()).live().stream()
+        .filter(shard -> !here.contains(shard.id()))
+        .map(
+            shard ->
+                ShardText.row(shard)
+                    + (shard.replicas().containsKey(nodeId)
+                        ? ": missing here; a started node gets it from the others"
+                        : ": not on this node; verify it there"))
+        .toList();
+  }
+
+  private void alone(NodeFolders group) throws IOException {
     Verification.Result result;
     try (TerminalProgress progress = tools.progress("Verifying")) {
-      result = Verification.of(dataDir, progress);
+      result = Verification.of(group.data(), progress);
     }
     switch (result) {
       case Verification.Result.Unusable(String reason) ->
           throw new ToolFault(ToolFault.FAILED, reason);
       case Verification.Result.Verified(FolderReport report) -> {
-        tools.print(ReportText.of(report));
+        tools.print(group.title(ReportText.of(report)));
         if (!report.isSound()) {
           throw new ToolFault(ToolFault.FAILED, damage(report));
         }

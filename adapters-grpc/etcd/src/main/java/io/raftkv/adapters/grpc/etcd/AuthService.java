@@ -1,11 +1,14 @@
 package io.raftkv.adapters.grpc.etcd;
 
+import com.google.protobuf.Message;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.application.api.AccountReply;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Roles;
 import io.raftkv.application.api.Sessions;
+import io.raftkv.application.edge.Admission;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Role;
@@ -93,29 +96,36 @@ final class AuthService extends AuthGrpc.AuthImplBase {
   @Override
   public void authenticate(
       AuthenticateRequest request, StreamObserver<AuthenticateResponse> client) {
+    Visit visit = Visit.CURRENT.get();
     Answer.send(
         client,
         sessions
-            .login(Visit.CURRENT.get().origin(), request.getName(), request.getPassword())
-            .thenApply(
-                reply ->
-                    AuthenticateResponse.newBuilder()
-                        .setHeader(heads.now())
-                        .setToken(AuthFaults.done(reply).token())
-                        .build()));
+            .login(visit.origin(), request.getName(), request.getPassword())
+            .thenCompose(reply -> loggedIn(visit, AuthFaults.done(reply).token())));
+  }
+
+  private CompletableFuture<AuthenticateResponse> loggedIn(Visit visit, String token) {
+    CompletableFuture<AuthenticateResponse> response =
+        CompletableFuture.completedFuture(
+            AuthenticateResponse.newBuilder().setHeader(heads.now()).setToken(token).build());
+    return visit.holderOf(token) instanceof Admission.Granted caller
+        ? heads.atHome(ReadConsistency.STALE, _ -> response).apply(caller)
+        : response;
   }
 
   /** Answers with the response, or with the error of the reply. */
-  private static <T, R> void answer(
+  private <T, R extends Message> void answer(
       StreamObserver<R> client,
       Function<Caller, CompletableFuture<AccountReply<T>>> request,
       Function<T, R> response) {
     Answer.of(
         client,
-        granted ->
-            request
-                .apply(granted.caller())
-                .thenApply(reply -> response.apply(AuthFaults.done(reply))));
+        heads.atHome(
+            ReadConsistency.STALE,
+            granted ->
+                request
+                    .apply(granted.caller())
+                    .thenApply(reply -> response.apply(AuthFaults.done(reply)))));
   }
 
   /** Changes the user with this name. */

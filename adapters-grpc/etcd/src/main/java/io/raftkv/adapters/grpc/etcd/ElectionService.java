@@ -40,29 +40,30 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   public void campaign(CampaignRequest request, StreamObserver<CampaignResponse> client) {
     Answer.of(
         client,
-        caller ->
-            LockService.acquired(
-                    caller
-                        .locks()
-                        .acquire(
-                            new Locks.Request(
-                                Messages.key(request.getName()),
-                                request.getLease(),
-                                LockService.WITHOUT_LEASE,
-                                Messages.value(request.getValue()),
-                                Locks.UNLIMITED,
-                                false)))
-                .thenApply(
-                    leader ->
-                        CampaignResponse.newBuilder()
-                            .setHeader(heads.now())
-                            .setLeader(
-                                LeaderKey.newBuilder()
-                                    .setName(request.getName())
-                                    .setKey(Messages.bytes(leader.key()))
-                                    .setRev(Heads.shown(leader.token()))
-                                    .setLease(leader.lease()))
-                            .build()));
+        heads.atLock(
+            request.getName(),
+            caller ->
+                LockService.acquired(
+                        caller
+                            .locks()
+                            .acquire(
+                                new Locks.Request(
+                                    Messages.key(request.getName()),
+                                    request.getLease(),
+                                    LockService.WITHOUT_LEASE,
+                                    Messages.value(request.getValue()),
+                                    Locks.UNLIMITED,
+                                    false)))
+                    .thenApply(
+                        leader ->
+                            CampaignResponse.newBuilder()
+                                .setLeader(
+                                    LeaderKey.newBuilder()
+                                        .setName(request.getName())
+                                        .setKey(Messages.bytes(leader.key()))
+                                        .setRev(Heads.shown(leader.token()))
+                                        .setLease(leader.lease()))
+                                .build())));
   }
 
   @Override
@@ -81,7 +82,8 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
                     reply -> {
                       Locks.Contender now = LockService.done(reply, NOT_LEADER);
                       return ProclaimResponse.newBuilder()
-                          .setHeader(heads.at(now.revision()))
+                          .setHeader(
+                              heads.of(caller, Heads.queue(leader.getName())).at(now.revision()))
                           .build();
                     }));
   }
@@ -91,15 +93,17 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
     LeaderKey leader = request.getLeader();
     Answer.of(
         client,
-        caller ->
-            caller
-                .locks()
-                .release(Messages.key(leader.getName()), leader.getLease())
-                .thenApply(
-                    reply -> {
-                      var _ = LockService.done(reply, NOT_LEADER);
-                      return ResignResponse.newBuilder().setHeader(heads.now()).build();
-                    }));
+        heads.atLock(
+            leader.getName(),
+            caller ->
+                caller
+                    .locks()
+                    .release(Messages.key(leader.getName()), leader.getLease())
+                    .thenApply(
+                        reply -> {
+                          var _ = LockService.done(reply, NOT_LEADER);
+                          return ResignResponse.getDefaultInstance();
+                        })));
   }
 
   @Override

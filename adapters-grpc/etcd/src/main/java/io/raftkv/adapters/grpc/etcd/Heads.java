@@ -1,23 +1,37 @@
 package io.raftkv.adapters.grpc.etcd;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeInspection;
+import io.raftkv.application.api.OrderedTransaction;
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.edge.Admission;
+import io.raftkv.application.rooted.Tenancy;
+import io.raftkv.domain.command.KeyNeed;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.ResponseHeader;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The headers of responses. A revision of etcd is ours plus one, because an empty store of etcd is
- * at revision 1. Thread-safe.
+ * at revision 1. Each shard counts its own revisions, and has headers of its own. Thread-safe.
  */
 final class Heads {
   /** The time for which a term is taken as current. Each call would otherwise ask Raft for it. */
   private static final long TERM_NANOS = 20_000_000;
 
   private final Cluster cluster;
-  private final NodeInspection node;
+  private final Map<Long, Heads> shards = new ConcurrentHashMap<>(); // only the first group has any
+  private final boolean isOfOneGroup;
   private final OwnWrites ownWrites;
   private final long memberId;
   private final AtomicLong term = new AtomicLong(1); // never 0, and never goes back
@@ -25,11 +39,108 @@ final class Heads {
   private volatile long clusterId;
   private volatile ResponseHeader last = ResponseHeader.getDefaultInstance();
 
+  /** Creates the headers of the first group, which lead to all others. */
   Heads(Cluster cluster, NodeInspection node) {
+    this(cluster, node::revision, true);
+  }
+
+  private Heads(Cluster cluster, LongSupplier applied, boolean isOfOneGroup) {
     this.cluster = cluster;
-    this.node = node;
-    this.ownWrites = new OwnWrites(node);
+    this.isOfOneGroup = isOfOneGroup;
+    this.ownWrites = new OwnWrites(applied);
     this.memberId = id(cluster.leadership().nodeId());
+  }
+
+  /** Returns the headers of the group that has the range. */
+  Heads of(Admission.Granted caller, KeyRange range) {
+    Tenancy tenancy = caller.tenancy();
+    return of(tenancy, tenancy.groupOf(range));
+  }
+
+  /** Returns the headers of the group that has all keys of the transaction. */
+  Heads of(Admission.Granted caller, OrderedTransaction transaction) {
+    Tenancy tenancy = caller.tenancy();
+    return tenancy.map().live().isEmpty()
+        ? this
+        : of(
+            tenancy,
+            transaction
+                .needs()
+                .map(KeyNeed::range)
+                .filter(range -> !range.isEmpty())
+                .mapToLong(tenancy::groupOf)
+                .reduce((one, other) -> one == other ? one : Tenancy.SEVERAL)
+                .orElse(Tenancy.FIRST));
+  }
+
+  /** Returns the headers for answers to the caller that are about no key. */
+  Heads of(Admission.Granted caller) {
+    Tenancy tenancy = caller.tenancy();
+    return of(tenancy, tenancy.home());
+  }
+
+  private Heads of(Tenancy tenancy, long group) {
+    Heads known = group == Tenancy.FIRST ? this : shards.get(group);
+    if (known != null) {
+      return known;
+    }
+    shards.keySet().removeIf(id -> id != Tenancy.SEVERAL && tenancy.map().find(id) == null);
+    return shards.computeIfAbsent(
+        group,
+        _ ->
+            group == Tenancy.SEVERAL
+                ? new Heads(cluster, ownWrites::last, false)
+                : new Heads(cluster, () -> 0, true));
+  }
+
+  /**
+   * Returns work whose response has the current revision of the caller's shard, if the caller's
+   * keys are all in one. This is for requests that the first group answers.
+   */
+  <R extends Message> Answer.Work<R> atHome(ReadConsistency consistency, Answer.Work<R> work) {
+    return caller -> {
+      CompletableFuture<R> response = work.apply(caller);
+      List<KeyRange> readable =
+          caller.tenancy().home() == Tenancy.FIRST ? List.of() : caller.rights().readable().parts();
+      return readable.isEmpty()
+          ? response
+          : response.thenCompose(
+              made ->
+                  current(caller, readable.getFirst(), consistency)
+                      .thenApply(header -> with(made, header)));
+    };
+  }
+
+  /** Returns the current header of the group that has the range. */
+  CompletableFuture<ResponseHeader> current(
+      Admission.Granted caller, KeyRange range, ReadConsistency consistency) {
+    Heads there = of(caller, range);
+    return there == this || !there.isOfOneGroup
+        ? CompletableFuture.completedFuture(now())
+        : there.ownWrites.refresh(caller.store(), range, consistency).thenApply(_ -> there.now());
+  }
+
+  /** Returns work whose response has the current revision of the shard in which a lock is. */
+  <R extends Message> Answer.Work<R> atLock(ByteString name, Answer.Work<R> work) {
+    return caller ->
+        work.apply(caller)
+            .thenCompose(
+                made ->
+                    current(caller, queue(name), ReadConsistency.LINEARIZABLE)
+                        .thenApply(header -> with(made, header)));
+  }
+
+  /** Returns the keys of those who hold a lock or wait for it. */
+  static KeyRange queue(ByteString name) {
+    return KeyRange.prefix(name.concat(ByteString.copyFromUtf8("/")).toByteArray());
+  }
+
+  @SuppressWarnings("unchecked") // a message's builder builds messages of the same type
+  private static <R extends Message> R with(R response, ResponseHeader header) {
+    return (R)
+        response.toBuilder()
+            .setField(response.getDescriptorForType().findFieldByName("header"), header)
+            .build();
   }
 
   /** Returns the number that stands for a member; never 0. */
@@ -56,7 +167,9 @@ final class Heads {
    * between two writes have the same header, as have the events of one write for many watches.
    */
   ResponseHeader at(long revision) {
-    ownWrites.acknowledged(revision);
+    if (isOfOneGroup) {
+      ownWrites.acknowledged(revision);
+    }
     ResponseHeader known = last;
     if (known.getRevision() == shown(revision)
         && known.getRaftTerm() == term()
@@ -78,7 +191,7 @@ final class Heads {
    * below that of an earlier answer.
    */
   ResponseHeader now() {
-    return at(Math.max(node.revision(), ownWrites.last()));
+    return at(ownWrites.last());
   }
 
   /** Returns a header without a revision. */

@@ -58,7 +58,9 @@ final class KeyWatch implements Watcher {
 
   private final WatchStream stream;
   private final WatchCreateRequest request;
-  private final Heads heads;
+  private final Heads first;
+  private final Admission.Granted caller;
+  private final KeyRange range;
   private final ChangeEvents events;
   private final boolean inPast;
   private final boolean silent; // the client has filtered out all kinds of changes
@@ -75,13 +77,26 @@ final class KeyWatch implements Watcher {
   private boolean opened;
   private long withoutPrevious;
 
-  KeyWatch(WatchStream stream, WatchCreateRequest request, Heads heads, ChangeEvents events) {
+  KeyWatch(
+      WatchStream stream,
+      WatchCreateRequest request,
+      Admission.Granted caller,
+      KeyRange range,
+      Heads first,
+      ChangeEvents events) {
     this.stream = stream;
     this.request = request;
-    this.heads = heads;
+    this.caller = caller;
+    this.range = range;
+    this.first = first;
     this.events = events;
     this.inPast = request.getStartRevision() > 0;
     this.silent = kinds().isEmpty();
+  }
+
+  /** Returns the headers of the group that has the keys now. */
+  Heads heads() {
+    return first.of(caller, range);
   }
 
   /** Sets the id, before the watch opens. */
@@ -105,10 +120,10 @@ final class KeyWatch implements Watcher {
    *
    * @param responses takes all responses, of which the first says that the watch was created
    */
-  void open(Admission.Granted caller, KeyRange range, Consumer<WatchResponse> responses) {
+  void open(Consumer<WatchResponse> responses) {
     KeyValueStore store = Visit.store(caller, Action.READ_KEYS, range);
     client = responses;
-    whenApplied = () -> heads.ownWrites().whenApplied(store, range);
+    whenApplied = () -> heads().ownWrites().whenApplied(store, range);
     WatchQuery query =
         new WatchQuery(
             range,
@@ -125,6 +140,8 @@ final class KeyWatch implements Watcher {
     var _ =
         whenApplied
             .get()
+            .thenCompose(
+                _ -> first.current(caller, range, ReadConsistency.STALE)) // for the first header
             .thenCompose(_ -> store.getAt(any, query.startRevision() - 1, ReadConsistency.STALE))
             .thenAccept(
                 before -> {
@@ -193,7 +210,8 @@ final class KeyWatch implements Watcher {
   @Override
   public void next(WatchSignal signal) {
     switch (signal) {
-      case WatchSignal.Opened(long revision) -> created(inPast ? heads.now() : heads.at(revision));
+      case WatchSignal.Opened(long revision) ->
+          created(inPast ? heads().now() : heads().at(revision));
       case WatchSignal.Changed(Changes changes, var shown) -> {
         if (!silent) { // no kind at all stands for every kind in the query
           collect(changes.revision(), shown);
@@ -242,7 +260,7 @@ final class KeyWatch implements Watcher {
       shared.add(revision);
     }
     if (!isAsked && request.getProgressNotify()) {
-      client.accept(response(heads.at(revision)).build());
+      client.accept(response(heads().at(revision)).build());
     }
   }
 
@@ -252,7 +270,7 @@ final class KeyWatch implements Watcher {
     if (collected.isEmpty()) {
       return;
     }
-    ResponseHeader header = heads.at(collectedTo);
+    ResponseHeader header = heads().at(collectedTo);
     int from = 0;
     long bytes = 0;
     for (int i = 0; request.getFragment() && i < collected.size(); i++) {
@@ -275,10 +293,10 @@ final class KeyWatch implements Watcher {
     switch (why) {
       case WatchSignal.Compacted compacted -> {
         if (!opened) {
-          created(heads.now());
+          created(heads().now());
         }
         client.accept(
-            response(heads.bare())
+            response(heads().bare())
                 .setCanceled(true)
                 .setCompactRevision(Heads.shown(compacted.oldestRevision()))
                 .build());
@@ -301,7 +319,7 @@ final class KeyWatch implements Watcher {
   private void refused(Status why) {
     client.accept(
         WatchResponse.newBuilder()
-            .setHeader(heads.now())
+            .setHeader(heads().now())
             .setWatchId(opened ? id : WatchStream.NO_WATCH)
             .setCreated(!opened)
             .setCanceled(true)

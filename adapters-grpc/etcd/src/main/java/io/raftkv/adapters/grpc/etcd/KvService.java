@@ -6,10 +6,15 @@ import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
+import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.edge.Admission;
+import io.raftkv.application.rooted.Tenancy;
 import io.raftkv.domain.access.Action;
+import io.raftkv.domain.command.Branches;
+import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.protocol.etcd.CompactionRequest;
@@ -25,6 +30,7 @@ import io.raftkv.protocol.etcd.RangeStreamResponse;
 import io.raftkv.protocol.etcd.RequestOp;
 import io.raftkv.protocol.etcd.TxnRequest;
 import io.raftkv.protocol.etcd.TxnResponse;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,13 +86,16 @@ final class KvService extends KVGrpc.KVImplBase {
                       .build());
     }
     TxnRequests.check(request);
+    Key key = Messages.key(request.getKey());
     return caller
         .store()
-        .put(TxnRequests.command(Messages.key(request.getKey()), request), null)
+        .put(TxnRequests.command(key, request), null)
         .thenApply(
             reply -> {
               if (reply instanceof WriteReply.Applied(Outcome.Written(long revision, long _))) {
-                return PutResponse.newBuilder().setHeader(heads.at(revision)).build();
+                return PutResponse.newBuilder()
+                    .setHeader(heads.of(caller, KeyRange.of(key)).at(revision))
+                    .build();
               }
               throw new EtcdFault(Faults.of(reply));
             });
@@ -110,17 +119,22 @@ final class KvService extends KVGrpc.KVImplBase {
     if (request.getPrevKv()) {
       var _ = Visit.store(caller, Action.READ_KEYS, range);
     }
-    return store
-        .deleteRange(
-            new RangeDeletion(
-                range.isEmpty() ? List.of() : List.of(range),
-                DELETED_AT_ONCE,
-                request.getPrevKv() ? PREVIOUS_BYTES_MAX : 0),
-            null)
-        .thenApply(reply -> response(request, reply));
+    CompletableFuture<DeleteRangeResponse> response =
+        store
+            .deleteRange(
+                new RangeDeletion(
+                    range.isEmpty() ? List.of() : List.of(range),
+                    DELETED_AT_ONCE,
+                    request.getPrevKv() ? PREVIOUS_BYTES_MAX : 0),
+                null)
+            .thenApply(reply -> response(heads.of(caller, range), request, reply));
+    return range.isEmpty()
+        ? heads.atHome(ReadConsistency.LINEARIZABLE, _ -> response).apply(caller)
+        : response;
   }
 
-  private DeleteRangeResponse response(DeleteRangeRequest request, RangeDeletionReply reply) {
+  private static DeleteRangeResponse response(
+      Heads heads, DeleteRangeRequest request, RangeDeletionReply reply) {
     return switch (reply) {
       case RangeDeletionReply.Done done -> {
         if (request.getPrevKv() && !done.hasAllPrevious()) {
@@ -148,7 +162,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
   private CompletableFuture<TxnResponse> run(Admission.Granted caller, TxnRequest request) {
     checkSize(request.getSerializedSize());
-    OrderedTransaction transaction = TxnRequests.of(request);
+    OrderedTransaction transaction = atHome(caller, TxnRequests.of(request));
     Map<RangeRequest, CompletableFuture<RangeResponse>> past = new HashMap<>();
     readPast(caller, request, past);
     if (past.isEmpty()) {
@@ -162,6 +176,27 @@ final class KvService extends KVGrpc.KVImplBase {
               past.forEach((range, response) -> read.put(range, response.join()));
               return run(caller, request, transaction, read);
             });
+  }
+
+  /** Leads a transaction without keys to the caller's shard, by a condition that always holds. */
+  private static OrderedTransaction atHome(
+      Admission.Granted caller, OrderedTransaction transaction) {
+    if (caller.tenancy().home() == Tenancy.FIRST
+        || transaction.needs().anyMatch(need -> !need.range().isEmpty())) {
+      return transaction;
+    }
+    List<Branches.Condition> conditions = new ArrayList<>(transaction.conditions());
+    caller.rights().readable().parts().stream()
+        .limit(1)
+        .forEach(
+            own ->
+                conditions.add(
+                    new Branches.Condition(
+                        KeyRange.of(OwnWrites.anyKey(own)),
+                        Comparison.Relation.GREATER,
+                        new Comparison.Operand.Version(-1))));
+    return new OrderedTransaction(
+        conditions, transaction.then(), transaction.otherwise(), transaction.readBytes());
   }
 
   private void readPast(
@@ -193,7 +228,8 @@ final class KvService extends KVGrpc.KVImplBase {
             reply ->
                 switch (reply) {
                   case OrderedTxnReply.Done(long revision, var chosen) ->
-                      new TxnResponses(past, revision).of(request, chosen, heads.at(revision));
+                      new TxnResponses(past, revision)
+                          .of(request, chosen, heads.of(caller, transaction).at(revision));
                   case OrderedTxnReply.Invalid(var fault) ->
                       throw new EtcdFault(
                           fault == OrderedTxnReply.Fault.DUPLICATE_KEY
@@ -209,15 +245,17 @@ final class KvService extends KVGrpc.KVImplBase {
   public void compact(CompactionRequest request, StreamObserver<CompactionResponse> client) {
     Answer.of(
         client,
-        caller -> {
-          if (request.getRevision() < 1) {
-            throw new EtcdFault(Faults.COMPACTED);
-          }
-          return caller
-              .store()
-              .compact(Heads.ours(request.getRevision()))
-              .thenApply(this::compacted);
-        });
+        heads.atHome(
+            ReadConsistency.STALE,
+            caller -> {
+              if (request.getRevision() < 1) {
+                throw new EtcdFault(Faults.COMPACTED);
+              }
+              return caller
+                  .store()
+                  .compact(Heads.ours(request.getRevision()))
+                  .thenApply(this::compacted);
+            }));
   }
 
   private CompactionResponse compacted(WriteReply reply) {

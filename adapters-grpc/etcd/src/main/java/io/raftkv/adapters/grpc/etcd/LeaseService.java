@@ -4,6 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
+import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.edge.Admission;
 import io.raftkv.domain.command.Outcome;
@@ -46,28 +47,30 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
     Answer.of(
         client,
-        caller -> {
-          if (request.getTTL() > SECONDS_MAX) {
-            throw new EtcdFault(Faults.LEASE_TOO_LONG);
-          }
-          if (request.getID() < 0) {
-            throw Faults.unsupported("the id of a lease must be above 0");
-          }
-          long seconds = Math.max(SECONDS_MIN, request.getTTL());
-          return caller
-              .store()
-              .leases()
-              .grant(Duration.ofSeconds(seconds), request.getID())
-              .thenApply(
-                  reply -> {
-                    Leases.Held lease = done(reply);
-                    return LeaseGrantResponse.newBuilder()
-                        .setHeader(heads.now())
-                        .setID(lease.id())
-                        .setTTL(lease.timeToLive().toSeconds())
-                        .build();
-                  });
-        });
+        heads.atHome(
+            ReadConsistency.STALE,
+            caller -> {
+              if (request.getTTL() > SECONDS_MAX) {
+                throw new EtcdFault(Faults.LEASE_TOO_LONG);
+              }
+              if (request.getID() < 0) {
+                throw Faults.unsupported("the id of a lease must be above 0");
+              }
+              long seconds = Math.max(SECONDS_MIN, request.getTTL());
+              return caller
+                  .store()
+                  .leases()
+                  .grant(Duration.ofSeconds(seconds), request.getID())
+                  .thenApply(
+                      reply -> {
+                        Leases.Held lease = done(reply);
+                        return LeaseGrantResponse.newBuilder()
+                            .setHeader(heads.now())
+                            .setID(lease.id())
+                            .setTTL(lease.timeToLive().toSeconds())
+                            .build();
+                      });
+            }));
   }
 
   private static <T> T done(LeaseReply<T> reply) {
@@ -107,18 +110,20 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> client) {
     Answer.of(
         client,
-        caller -> {
-          requirePositive(request.getID());
-          return caller
-              .store()
-              .leases()
-              .revoke(request.getID())
-              .thenApply(
-                  reply ->
-                      LeaseRevokeResponse.newBuilder()
-                          .setHeader(heads.at(done(reply).revision()))
-                          .build());
-        });
+        heads.atHome(
+            ReadConsistency.LINEARIZABLE,
+            caller -> {
+              requirePositive(request.getID());
+              return caller
+                  .store()
+                  .leases()
+                  .revoke(request.getID())
+                  .thenApply(
+                      reply ->
+                          LeaseRevokeResponse.newBuilder()
+                              .setHeader(heads.at(done(reply).revision()))
+                              .build());
+            }));
   }
 
   private static void requirePositive(long id) {
@@ -164,11 +169,11 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     private void renew(
         Admission.Granted caller, long id, CompletableFuture<LeaseKeepAliveResponse> response) {
       var _ =
-          caller
-              .store()
-              .leases()
-              .renew(id)
-              .thenApply(reply -> response(id, reply))
+          heads
+              .atHome(
+                  ReadConsistency.STALE,
+                  _ -> caller.store().leases().renew(id).thenApply(reply -> response(id, reply)))
+              .apply(caller)
               .whenComplete(
                   (made, fault) -> {
                     if (fault == null) {
@@ -211,14 +216,17 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
       LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> client) {
     Answer.of(
         client,
-        caller ->
-            (request.getKeys()
-                    ? whole(caller, request.getID())
-                    : CompletableFuture.completedFuture(caller.store().leases()))
-                .thenCompose(
-                    leases ->
-                        leases.show(request.getID(), request.getKeys() ? Integer.MAX_VALUE - 1 : 0))
-                .thenApply(reply -> remaining(request.getID(), reply)));
+        heads.atHome(
+            ReadConsistency.STALE,
+            caller ->
+                (request.getKeys()
+                        ? whole(caller, request.getID())
+                        : CompletableFuture.completedFuture(caller.store().leases()))
+                    .thenCompose(
+                        leases ->
+                            leases.show(
+                                request.getID(), request.getKeys() ? Integer.MAX_VALUE - 1 : 0))
+                    .thenApply(reply -> remaining(request.getID(), reply))));
   }
 
   private LeaseTimeToLiveResponse remaining(long id, LeaseReply<Leases.Shown> reply) {
@@ -241,17 +249,20 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> client) {
     Answer.of(
         client,
-        caller ->
-            whole(caller, Leases.ANY_ID)
-                .thenCompose(LeaseService::all)
-                .thenApply(
-                    leases -> {
-                      LeaseLeasesResponse.Builder response =
-                          LeaseLeasesResponse.newBuilder().setHeader(heads.now());
-                      leases.forEach(
-                          lease -> response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
-                      return response.build();
-                    }));
+        heads.atHome(
+            ReadConsistency.STALE,
+            caller ->
+                whole(caller, Leases.ANY_ID)
+                    .thenCompose(LeaseService::all)
+                    .thenApply(
+                        leases -> {
+                          LeaseLeasesResponse.Builder response =
+                              LeaseLeasesResponse.newBuilder().setHeader(heads.now());
+                          leases.forEach(
+                              lease ->
+                                  response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
+                          return response.build();
+                        })));
   }
 
   /** Returns all leases. */

@@ -9,6 +9,8 @@ import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.protocol.etcd.LockGrpc;
 import io.raftkv.protocol.etcd.LockRequest;
@@ -17,7 +19,6 @@ import io.raftkv.protocol.etcd.UnlockRequest;
 import io.raftkv.protocol.etcd.UnlockResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 
 /** Locks. */
 final class LockService extends LockGrpc.LockImplBase {
@@ -34,24 +35,25 @@ final class LockService extends LockGrpc.LockImplBase {
   public void lock(LockRequest request, StreamObserver<LockResponse> client) {
     Answer.of(
         client,
-        caller ->
-            acquired(
-                    caller
-                        .locks()
-                        .acquire(
-                            new Locks.Request(
-                                Messages.key(request.getName()),
-                                request.getLease(),
-                                WITHOUT_LEASE,
-                                Value.EMPTY,
-                                Locks.UNLIMITED,
-                                false)))
-                .thenApply(
-                    contender ->
-                        LockResponse.newBuilder()
-                            .setHeader(heads.now())
-                            .setKey(Messages.bytes(contender.key()))
-                            .build()));
+        heads.atLock(
+            request.getName(),
+            caller ->
+                acquired(
+                        caller
+                            .locks()
+                            .acquire(
+                                new Locks.Request(
+                                    Messages.key(request.getName()),
+                                    request.getLease(),
+                                    WITHOUT_LEASE,
+                                    Value.EMPTY,
+                                    Locks.UNLIMITED,
+                                    false)))
+                    .thenApply(
+                        contender ->
+                            LockResponse.newBuilder()
+                                .setKey(Messages.bytes(contender.key()))
+                                .build())));
   }
 
   /** Waits until the contender is first. It leaves the queue if the client goes before that. */
@@ -84,19 +86,23 @@ final class LockService extends LockGrpc.LockImplBase {
 
   @Override
   public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> client) {
-    Function<WriteReply, UnlockResponse> response =
-        reply -> {
-          if (reply instanceof WriteReply.Applied(Outcome.Deleted(long revision, boolean _))) {
-            return UnlockResponse.newBuilder().setHeader(heads.at(revision)).build();
-          }
-          throw new EtcdFault(Faults.of(reply));
-        };
     Answer.of(
         client,
-        caller ->
-            caller
-                .store()
-                .delete(Messages.key(request.getKey()), Precondition.NONE, null)
-                .thenApply(response));
+        caller -> {
+          Key key = Messages.key(request.getKey());
+          return caller
+              .store()
+              .delete(key, Precondition.NONE, null)
+              .thenApply(
+                  reply -> {
+                    if (reply
+                        instanceof WriteReply.Applied(Outcome.Deleted(long revision, boolean _))) {
+                      return UnlockResponse.newBuilder()
+                          .setHeader(heads.of(caller, KeyRange.of(key)).at(revision))
+                          .build();
+                    }
+                    throw new EtcdFault(Faults.of(reply));
+                  });
+        });
   }
 }

@@ -4,10 +4,17 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeCondition;
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.problem.Problems;
+import io.raftkv.application.rooted.Tenancy;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.protocol.etcd.AlarmMember;
 import io.raftkv.protocol.etcd.AlarmRequest;
 import io.raftkv.protocol.etcd.AlarmResponse;
@@ -47,16 +54,20 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
-    Answer.of(client, _ -> CompletableFuture.completedFuture(status()));
+    Answer.of(
+        client,
+        heads.atHome(
+            ReadConsistency.STALE,
+            caller -> CompletableFuture.completedFuture(status(caller.tenancy()))));
   }
 
-  private StatusResponse status() {
+  private StatusResponse status(Tenancy tenancy) {
     Leadership leadership = useCases.cluster().leadership();
     StoreStatistics statistics = useCases.node().statistics();
     long bytes = Math.max(1, statistics.memoryBytes());
     StatusResponse.Builder status =
         StatusResponse.newBuilder()
-            .setHeader(heads.at(statistics.revision()))
+            .setHeader(heads.at(useCases.node().revision()))
             .setVersion(JsonServer.API_VERSION)
             .setStorageVersion(JsonServer.API_VERSION)
             .setDbSize(bytes)
@@ -65,6 +76,9 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             .setRaftIndex(shownIndex(leadership.commitIndex()))
             .setRaftTerm(heads.term())
             .setRaftAppliedIndex(shownIndex(leadership.appliedIndex()));
+    if (tenancy.ownShard() instanceof Shard own) {
+      describe(own, tenancy.map(), status);
+    }
     String leader = leadership.leaderId();
     if (leader == null) {
       status.addErrors("etcdserver: no leader");
@@ -76,6 +90,21 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
       condition.alarms().forEach(alarm -> status.addErrors(alarm.message()));
     }
     return status.build();
+  }
+
+  /** Sets the size and the quota of a user's own shard. */
+  private void describe(Shard own, ShardMap map, StatusResponse.Builder status) {
+    for (Shards.View view : useCases.shards().list()) {
+      if (view.id() == own.id()) {
+        long bytes = Math.max(1, view.memoryBytes());
+        status.setDbSize(bytes).setDbSizeInUse(bytes);
+      }
+    }
+    for (ShardEntry.Together kept : map.together()) {
+      if (kept.range().equals(own.range()) && kept.quotaBytes() > 0) {
+        status.setDbSizeQuota(kept.quotaBytes());
+      }
+    }
   }
 
   /** Returns an index as etcd counts, whose log begins at 1. Our log begins at 0. */
@@ -90,7 +119,11 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
       return;
     }
     // An alarm ends as soon as its reason is gone, so there is nothing to do for DEACTIVATE.
-    Answer.of(client, _ -> CompletableFuture.completedFuture(alarms(request.getAlarm())));
+    Answer.of(
+        client,
+        heads.atHome(
+            ReadConsistency.STALE,
+            _ -> CompletableFuture.completedFuture(alarms(request.getAlarm()))));
   }
 
   private AlarmResponse alarms(AlarmType asked) {
@@ -156,7 +189,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 .thenApply(
                     page ->
                         HashResponse.newBuilder()
-                            .setHeader(heads.at(page.currentRevision()))
+                            .setHeader(heads.of(caller, KeyRange.ALL).at(page.currentRevision()))
                             .setHash(WholeStore.hash(page))
                             .build()));
   }
@@ -171,7 +204,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
                 .thenApply(
                     page ->
                         HashKVResponse.newBuilder()
-                            .setHeader(heads.at(page.currentRevision()))
+                            .setHeader(heads.of(caller, KeyRange.ALL).at(page.currentRevision()))
                             .setHash(WholeStore.hash(page))
                             .setHashRevision(Heads.shown(page.storeRevision()))
                             .setCompactRevision(NO_COMPACTION)

@@ -1,14 +1,16 @@
 package io.raftkv.adapters.grpc.etcd;
 
 import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.ReadFailure;
+import io.raftkv.application.api.ReadReply;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * Lets reads of the local state wait for the writes that this node has acknowledged. A follower may
@@ -24,12 +26,17 @@ final class OwnWrites {
   /** The longest wait. Without a leader, clients get what the node has. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-  private final NodeInspection node;
+  private final LongSupplier applied;
   private final AtomicLong acknowledged = new AtomicLong();
   private volatile long settled; // the last revision that nobody needs to wait for any more
 
-  OwnWrites(NodeInspection node) {
-    this.node = node;
+  /**
+   * Creates the writes of one group.
+   *
+   * @param applied returns a revision that local reads of the group have surely reached
+   */
+  OwnWrites(LongSupplier applied) {
+    this.applied = applied;
   }
 
   /** Notes the store's revision in a response to a client. */
@@ -39,9 +46,9 @@ final class OwnWrites {
     }
   }
 
-  /** Returns the greatest revision in a response to a client. */
+  /** Returns the greatest revision that was applied, or was in a response to a client. */
   long last() {
-    return acknowledged.get();
+    return Math.max(applied.getAsLong(), acknowledged.get());
   }
 
   /**
@@ -55,11 +62,28 @@ final class OwnWrites {
     if (settled >= awaited) {
       return APPLIED;
     }
-    if (node.revision() >= awaited) {
+    if (applied.getAsLong() >= awaited) {
       settled = awaited;
       return APPLIED;
     }
     return whenCurrent(store, range).thenRun(() -> settled = awaited);
+  }
+
+  /** Asks the group of the range for its revision. Without an answer, the last one stays. */
+  CompletableFuture<Void> refresh(
+      KeyValueStore store, KeyRange range, ReadConsistency consistency) {
+    return store
+        .get(anyKey(range), consistency)
+        .thenAccept(
+            reply -> {
+              switch (reply) {
+                case ReadReply.Found(_, long revision) -> acknowledged(revision);
+                case ReadReply.NotFound(long revision) -> acknowledged(revision);
+                case ReadFailure _ -> {}
+              }
+            })
+        .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+        .handle((_, _) -> null);
   }
 
   private static CompletableFuture<Void> whenCurrent(KeyValueStore store, KeyRange range) {

@@ -10,6 +10,7 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.edge.Admission;
+import io.raftkv.application.rooted.Tenancy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -20,6 +21,7 @@ import io.raftkv.protocol.etcd.RangeStreamResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Reads of ranges. A range is answered whole, up to the limit of the request, or not at all. */
 final class RangeReads {
@@ -51,27 +53,48 @@ final class RangeReads {
 
   CompletableFuture<RangeResponse> read(Admission.Granted caller, RangePlan plan) {
     KeyValueStore store = Visit.store(caller, Action.READ_KEYS, plan.range());
-    return whenReadable(store, plan).thenCompose(consistency -> read(store, plan, consistency));
+    return whenReadable(caller, store, plan)
+        .thenCompose(consistency -> read(caller, store, plan, consistency));
   }
 
   /** Returns the consistency with which to read, once a read may begin. */
-  private CompletableFuture<ReadConsistency> whenReadable(KeyValueStore store, RangePlan plan) {
+  private CompletableFuture<ReadConsistency> whenReadable(
+      Admission.Granted caller, KeyValueStore store, RangePlan plan) {
     return plan.request().getSerializable()
-        ? heads.ownWrites().whenApplied(store, plan.range()).thenApply(_ -> ReadConsistency.STALE)
+        ? heads
+            .of(caller, plan.range())
+            .ownWrites()
+            .whenApplied(store, plan.range())
+            .thenApply(_ -> ReadConsistency.STALE)
         : LINEARIZABLE;
   }
 
   private CompletableFuture<RangeResponse> read(
-      KeyValueStore store, RangePlan plan, ReadConsistency consistency) {
+      Admission.Granted caller, KeyValueStore store, RangePlan plan, ReadConsistency consistency) {
     long revision = plan.request().getRevision();
-    Key sole = revision == EMPTY ? OwnWrites.anyKey(plan.range()) : plan.range().soleKey();
+    Key sole = probe(caller, plan);
     if (sole != null) {
       return (revision == 0
               ? store.get(sole, consistency)
               : store.getAt(sole, Heads.ours(revision), consistency))
-          .thenApply(reply -> response(plan, sole, reply));
+          .thenApply(reply -> response(heads.of(caller, KeyRange.of(sole)), plan, sole, reply));
     }
-    return scan(store, query(plan, consistency, BYTES_MAX)).thenApply(page -> response(plan, page));
+    return scan(store, query(plan, consistency, BYTES_MAX))
+        .thenApply(page -> response(heads.of(caller, plan.range()), plan, page));
+  }
+
+  /** Returns the key whose read answers the request; null if a scan must answer it. */
+  private static @Nullable Key probe(Admission.Granted caller, RangePlan plan) {
+    if (plan.range().isEmpty() && caller.tenancy().home() != Tenancy.FIRST) {
+      // The first group would answer a scan of nothing, with its own revision.
+      return caller.rights().readable().parts().stream()
+          .findFirst()
+          .map(OwnWrites::anyKey)
+          .orElse(null);
+    }
+    return plan.request().getRevision() == EMPTY
+        ? OwnWrites.anyKey(plan.range())
+        : plan.range().soleKey();
   }
 
   /**
@@ -106,11 +129,11 @@ final class RangeReads {
           Status.UNIMPLEMENTED.withDescription(
               "etcdserver: a range in parts can only be sorted by its keys, and not be filtered"));
     }
-    if (plan.request().getRevision() == EMPTY) {
+    if (plan.request().getRevision() == EMPTY || plan.range().isEmpty()) {
       return read(caller, plan).thenAccept(nothing -> stream.start(List.of(), nothing));
     }
     KeyValueStore store = Visit.store(caller, Action.READ_KEYS, plan.range());
-    return whenReadable(store, plan)
+    return whenReadable(caller, store, plan)
         .thenCompose(consistency -> scan(store, query(plan, consistency, Long.MAX_VALUE)))
         .thenAccept(
             page -> {
@@ -118,7 +141,7 @@ final class RangeReads {
               stream.start(
                   counts ? List.of() : page.entries(),
                   RangeResponse.newBuilder()
-                      .setHeader(heads.at(page.currentRevision()))
+                      .setHeader(heads.of(caller, plan.range()).at(page.currentRevision()))
                       .setMore(page.hasMore() && !counts)
                       .setCount(plan.counts() ? page.total() : page.entries().size())
                       .build());
@@ -149,17 +172,21 @@ final class RangeReads {
         plan.counts());
   }
 
-  private RangeResponse response(RangePlan plan, Key key, ReadReply reply) {
+  private static RangeResponse response(Heads heads, RangePlan plan, Key key, ReadReply reply) {
     return switch (reply) {
       case ReadReply.Found(var versioned, long revision) ->
-          plan.response(heads.at(revision), List.of(new KeyEntry(key, versioned)), false, 1);
+          plan.response(
+              heads.at(revision),
+              plan.range().isEmpty() ? List.of() : List.of(new KeyEntry(key, versioned)),
+              false,
+              plan.range().isEmpty() ? 0 : 1);
       case ReadReply.NotFound(long revision) ->
           plan.response(heads.at(revision), List.of(), false, 0);
       case ReadFailure failure -> throw new EtcdFault(Faults.of(failure));
     };
   }
 
-  private RangeResponse response(RangePlan plan, PageReply.Page page) {
+  private static RangeResponse response(Heads heads, RangePlan plan, PageReply.Page page) {
     if (page.hasMore() && page.entries().size() < plan.limit()) {
       throw new EtcdFault(
           Status.RESOURCE_EXHAUSTED.withDescription(

@@ -32,6 +32,13 @@ final class Rules {
           MaintenanceGrpc.getHashMethod().getFullMethodName(),
           MaintenanceGrpc.getHashKVMethod().getFullMethodName());
 
+  /** Methods that read all keys which the caller sees, and nothing else. */
+  private static final Set<String> COPYING =
+      Set.of(
+          MaintenanceGrpc.getSnapshotMethod().getFullMethodName(),
+          MaintenanceGrpc.getHashMethod().getFullMethodName(),
+          MaintenanceGrpc.getHashKVMethod().getFullMethodName());
+
   private static final Map<String, Action> ACTIONS = actions();
 
   private Rules() {}
@@ -134,6 +141,11 @@ final class Rules {
   /** Returns whether the method's calls may take long without being slow. */
   static boolean isLasting(String fullMethod) {
     return LASTING.contains(fullMethod);
+  }
+
+  /** Returns whether the method copies or hashes the keys that the caller sees. */
+  static boolean isCopying(String fullMethod) {
+    return COPYING.contains(fullMethod);
   }
 
   /** Returns the action of a method, or null if the method is unknown. */

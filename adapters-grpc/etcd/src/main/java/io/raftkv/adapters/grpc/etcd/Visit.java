@@ -54,7 +54,8 @@ final class Visit {
   }
 
   Visit with(Admission.Granted granted) {
-    return new Visit(entrance, credentials, origin, action, method, needsLeader, granted);
+    Admission.Granted asked = Rules.isCopying(method) ? granted.copyingOwnStore() : granted;
+    return new Visit(entrance, credentials, origin, action, method, needsLeader, asked);
   }
 
   /** Returns whether the client wants an error rather than silence while there is no leader. */
@@ -69,6 +70,13 @@ final class Visit {
   /** Identifies the caller by the head of a call. */
   Admission identify() {
     return entrance.identify(credentials, origin, action, method);
+  }
+
+  /** Identifies the user who has just got this token; null if the store has no shards. */
+  @Nullable Admission holderOf(String token) {
+    return entrance.hasShards()
+        ? entrance.unlimited().identify(new Credentials.Bearer(token), origin, action, method)
+        : null;
   }
 
   /** Admits a complete message, and passes the answer on. It may follow on another thread. */

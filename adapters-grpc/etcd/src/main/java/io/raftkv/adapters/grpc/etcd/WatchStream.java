@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The watches of one stream. The client's requests to create watches are answered in their order.
@@ -41,6 +43,8 @@ final class WatchStream implements StreamObserver<WatchRequest> {
 
   /** A request to create a watch, until it is answered. */
   private static final class Creation {
+    private @Nullable Heads heads; // null until the caller is known
+
     private final List<WatchResponse> responses = new ArrayList<>(); // the first is the answer
   }
 
@@ -72,6 +76,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     }
     visit.enter(
         caller -> {
+          creation.heads = heads.of(caller);
           try {
             open(request, caller, creation);
           } catch (EtcdFault fault) {
@@ -89,7 +94,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
           range == null ? "mvcc: watcher range is empty" : "mvcc: the start revision is negative");
       return;
     }
-    KeyWatch watch = new KeyWatch(this, request, heads, events);
+    KeyWatch watch = new KeyWatch(this, request, caller, range, heads, events);
     long id = request.getWatchId();
     synchronized (this) {
       if (id != 0 && watches.containsKey(id)) {
@@ -103,7 +108,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
       watches.put(watch.id(), watch);
     }
     try {
-      watch.open(caller, range, response -> answer(creation, response));
+      watch.open(response -> answer(creation, response));
     } catch (EtcdFault fault) {
       remove(watch);
       throw fault;
@@ -124,7 +129,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     answer(
         creation,
         WatchResponse.newBuilder()
-            .setHeader(heads.now())
+            .setHeader(Objects.requireNonNullElse(creation.heads, heads).now())
             .setWatchId(NO_WATCH)
             .setCreated(true)
             .setCanceled(true)
@@ -172,7 +177,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
         watch.cancel();
         send(
             WatchResponse.newBuilder()
-                .setHeader(heads.now())
+                .setHeader(watch.heads().now())
                 .setWatchId(id)
                 .setCanceled(true)
                 .build());
@@ -186,20 +191,27 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     endIfUnused();
   }
 
+  /** Reports one revision for all watches; or one for each, if they are in different shards. */
   private synchronized void reportProgress() {
-    if (watches.isEmpty()) {
-      return;
+    List<KeyWatch> all = List.copyOf(watches.values());
+    if (all.stream().map(KeyWatch::heads).distinct().count() == 1) {
+      reportProgress(all, NO_WATCH);
+    } else {
+      all.forEach(watch -> reportProgress(List.of(watch), watch.id()));
     }
+  }
+
+  private void reportProgress(List<KeyWatch> together, long id) {
     SharedProgress progress =
         new SharedProgress(
-            watches.size(),
+            together.size(),
             revision ->
                 send(
                     WatchResponse.newBuilder()
-                        .setHeader(heads.at(revision))
-                        .setWatchId(NO_WATCH)
+                        .setHeader(together.getFirst().heads().at(revision))
+                        .setWatchId(id)
                         .build()));
-    watches.values().forEach(watch -> watch.report(progress));
+    together.forEach(watch -> watch.report(progress));
   }
 
   /** Goes on with the watches that waited for the client to read. */

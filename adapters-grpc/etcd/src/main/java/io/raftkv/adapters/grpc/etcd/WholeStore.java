@@ -2,6 +2,7 @@ package io.raftkv.adapters.grpc.etcd;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
@@ -11,7 +12,9 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.protocol.etcd.SnapshotResponse;
 import java.nio.ByteBuffer;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.zip.CRC32C;
@@ -71,6 +74,13 @@ final class WholeStore {
     return (int) hash.getValue();
   }
 
+  /** Returns the leases that have keys on the page. The others belong to other users. */
+  private static List<Leases.Held> used(List<Leases.Held> leases, PageReply.Page page) {
+    Set<Long> ids = new HashSet<>();
+    page.entries().forEach(entry -> ids.add(entry.versioned().lease()));
+    return leases.stream().filter(lease -> ids.contains(lease.id())).toList();
+  }
+
   /** Sends the store as a file of etcd. */
   void send(StreamObserver<SnapshotResponse> observer) {
     ServerCallStreamObserver<SnapshotResponse> client =
@@ -88,8 +98,11 @@ final class WholeStore {
                           LeaseService.all(caller.store().leases()),
                           (page, leases) -> {
                             stream.start(
-                                SnapshotFile.of(page, leases, heads.term()),
-                                heads.at(page.storeRevision()));
+                                SnapshotFile.of(
+                                    page,
+                                    caller.reachesAllKeys() ? leases : used(leases, page),
+                                    heads.term()),
+                                heads.of(caller, KeyRange.ALL).at(page.storeRevision()));
                             return page;
                           })
                       .exceptionally(

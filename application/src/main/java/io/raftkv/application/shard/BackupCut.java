@@ -1,0 +1,125 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.visit.VisitReply;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.state.HeldKeys;
+import io.raftkv.domain.state.MergedState;
+import io.raftkv.domain.state.StateFrame;
+import io.raftkv.domain.state.StateImage;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt to take images of all groups that belong together. For one thread; blocks. */
+final class BackupCut implements AutoCloseable {
+  private final ShardGroups groups;
+  private final List<HeldKeys> images = new ArrayList<>();
+  private @Nullable Refusal doubt;
+
+  /** Says why this attempt gives no backup. */
+  static final class Missed extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Missed(String why) {
+      super(why);
+    }
+  }
+
+  BackupCut(ShardGroups groups) {
+    this.groups = groups;
+  }
+
+  /** Returns why some group could not confirm that its state is current; null if all could. */
+  @Nullable Refusal doubt() {
+    return doubt;
+  }
+
+  /**
+   * Returns the state of the whole store, which can be read until this cut is closed. Unless there
+   * is a {@link #doubt}, it shows each transaction whole or not at all.
+   */
+  MergedState take() throws Missed {
+    List<Shard> shards = shardsWithKeys();
+    Lull lull = doubt == null ? new Lull(groups, shards) : null;
+    StateImage first;
+    boolean wasQuiet;
+    try {
+      first = pin(shards, lull == null ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE);
+    } finally {
+      wasQuiet = lull == null || lull.end();
+    }
+    if (!wasQuiet) {
+      throw new Missed("transactions over several shards did not pause");
+    }
+    if (!MergedState.isWhole(images)) {
+      throw new Missed("keys are on their way between two shards");
+    }
+    return new MergedState(StateFrame.forBackup(first), images);
+  }
+
+  /** Returns the shards that serve keys, and notes whether all of them have a quorum. */
+  private List<Shard> shardsWithKeys() {
+    doubt = groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal();
+    Map<Shard, CompletableFuture<VisitReply.Holds>> asked = new LinkedHashMap<>();
+    for (Shard shard : groups.map().live()) {
+      if (shard.attempt() > 0) { // else its group has no keys, and may not even exist
+        asked.put(shard, Part.own(shard, groups).holds(shard.range()));
+      }
+    }
+    List<Shard> shards = new ArrayList<>();
+    asked.forEach(
+        (shard, answer) -> {
+          VisitReply.Holds holds = answer.join();
+          if (shard.stage() != Shard.Stage.FILLING || holds.all()) {
+            shards.add(shard);
+            doubt = doubt == null ? holds.refusal() : doubt;
+          }
+        });
+    return shards;
+  }
+
+  /**
+   * Takes all images. That of the first group comes last, so that it has the leases of all keys.
+   */
+  private StateImage pin(List<Shard> shards, ReadConsistency consistency) throws Missed {
+    Map<Shard, CompletableFuture<@Nullable HeldKeys>> asked = new LinkedHashMap<>();
+    shards.forEach(shard -> asked.put(shard, pin(shard, consistency)));
+    List<String> missing = new ArrayList<>();
+    asked.forEach(
+        (shard, answer) -> {
+          HeldKeys image = answer.join();
+          if (image == null) {
+            missing.add(
+                "shard " + shard.id() + " on " + String.join(", ", shard.replicas().keySet()));
+          } else {
+            images.add(image);
+          }
+        });
+    if (!missing.isEmpty()) {
+      throw new Missed("no node can read " + String.join(" and ", missing));
+    }
+    StateImage first = PinnedImages.take(groups, groups.first(), consistency).join();
+    if (first == null) {
+      throw new Missed("this node has not caught up with a leader");
+    }
+    images.add(first);
+    return first;
+  }
+
+  private CompletableFuture<@Nullable HeldKeys> pin(Shard shard, ReadConsistency consistency) {
+    return Part.own(shard, groups) instanceof LocalPlace place
+        ? PinnedImages.take(groups, place.group(), consistency)
+            .<@Nullable HeldKeys>thenApply(image -> image)
+        : DistantKeys.pin(groups, shard, consistency);
+  }
+
+  @Override
+  public void close() {
+    images.forEach(HeldKeys::close);
+  }
+}
