@@ -1,0 +1,264 @@
+package io.raftkv.application.shard;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.application.api.Cluster.Member;
+import io.raftkv.application.shard.ShardPlanner.Kind;
+import io.raftkv.application.visit.SurveyReply;
+import io.raftkv.application.visit.SurveyReply.Description;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry.Together;
+import io.raftkv.domain.shard.ShardMap;
+import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.Retention;
+import io.raftkv.domain.state.StateMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/**
+ * Nodes and groups that exist only as numbers. The table, the plans and the order of member changes
+ * are the real ones. A tick is five seconds, in which each group takes one step.
+ */
+final class SimulatedCluster {
+  static final long MIB = 1 << 20;
+  static final int CELLS = 9_000;
+
+  /** The memory and the load of the keys 0000 to 8999. */
+  final long[] bytes = new long[CELLS];
+
+  final long[] load = new long[CELLS];
+  final Map<String, Layout.Node> nodes = new TreeMap<>();
+  final List<Kind> changes = new ArrayList<>();
+  private final ShardRules rules;
+  private final StateMachine state = new StateMachine(new Retention(10, MIB), ChangeListener.NONE);
+  private final Map<Long, List<String>> members = new HashMap<>();
+  private final Map<Long, String> leaders = new HashMap<>();
+  private final ReplicaPlans replicas;
+  private final RangePlans ranges;
+  private long index;
+  private long nanos;
+
+  SimulatedCluster(ShardRules rules, int count, int zones) {
+    this.rules = rules;
+    replicas = new ReplicaPlans(rules, 0);
+    ranges = new RangePlans(rules, 0);
+    join(count, zones);
+  }
+
+  static ShardRules rules(int replicas, long splitBytes, long splitLoad) {
+    return new ShardRules(
+        replicas,
+        4,
+        Duration.ofMinutes(10),
+        Duration.ofMinutes(1),
+        splitBytes,
+        splitLoad,
+        Duration.ofMinutes(10));
+  }
+
+  static KeyRange range(int from, int to) {
+    return new KeyRange(key(from), true, key(to), false);
+  }
+
+  private static Key key(int cell) {
+    return Key.of(Integer.toString(10_000 + cell).substring(1));
+  }
+
+  private static IntStream cells(KeyRange range) {
+    return IntStream.range(
+        range.from() == null ? 0 : Integer.parseInt(range.from().utf8()),
+        range.to() == null ? CELLS : Integer.parseInt(range.to().utf8()));
+  }
+
+  void join(int count, int zones) {
+    for (int i = 0; i < count; i++) {
+      put("n" + (nodes.size() + 1), zones == 0 ? "" : "z" + i % zones, true);
+    }
+  }
+
+  void answer(String id, boolean answers) {
+    put(id, zone(id), answers);
+  }
+
+  private void put(String id, String zone, boolean answers) {
+    nodes.put(id, new Layout.Node(id, id + ":1", zone, answers, answers, 16_000 * MIB));
+  }
+
+  String zone(String id) {
+    return Objects.requireNonNull(nodes.get(id)).zone();
+  }
+
+  ShardMap map() {
+    return state.territory().map();
+  }
+
+  Set<String> nodesOf(long id) {
+    return Objects.requireNonNull(map().find(id)).replicas().keySet();
+  }
+
+  int count(Kind kind) {
+    return Collections.frequency(changes, kind);
+  }
+
+  Orders orders() {
+    return new Orders(layout(), rules, map().together().stream().map(Together::range).toList());
+  }
+
+  void apply(ShardStep step) {
+    CommandBatch batch =
+        new CommandBatch(1 + nanos / 1_000_000, List.of(new Command.ForShards(step)));
+    assertInstanceOf(
+        Outcome.ShardStepDone.class,
+        state.apply(new LogEntry(++index, batch)).getFirst(),
+        step::toString);
+  }
+
+  /** Applies an operator's order, and lets it end. */
+  void order(Function<Orders, Orders.Order> request) {
+    Orders.Order order = request.apply(orders());
+    assertFalse(order.steps().isEmpty(), order::toString);
+    order.steps().forEach(this::apply);
+    for (int i = 0; i < 3; i++) {
+      tick();
+    }
+  }
+
+  void runMinutes(int minutes) {
+    for (int i = 0; i < 12 * minutes; i++) {
+      tick();
+    }
+  }
+
+  Layout layout() {
+    Map<Long, Description> groups = new HashMap<>();
+    long restBytes = Arrays.stream(bytes).sum();
+    long restLoad = Arrays.stream(load).sum();
+    for (Shard shard : map().all()) {
+      long size = shard.isLive() ? sum(bytes, shard.range()) : 0;
+      long reads = shard.isLive() ? sum(load, shard.range()) : 0;
+      restBytes -= size;
+      restLoad -= reads;
+      groups.put(
+          shard.id(),
+          new Description(
+              shard.id(),
+              0,
+              size,
+              0,
+              0,
+              leaders.get(shard.id()),
+              members.getOrDefault(shard.id(), List.of()),
+              reads,
+              0));
+    }
+    groups.put(0L, new Description(0, 0, restBytes, 0, 0, null, List.of(), restLoad, 0));
+    return new Layout(nodes.values(), map(), groups);
+  }
+
+  private static long sum(long[] values, KeyRange range) {
+    return cells(range).mapToLong(cell -> values[cell]).sum();
+  }
+
+  private void tick() {
+    nanos += 5_000_000_000L;
+    List<Member> all = nodes.keySet().stream().map(this::member).toList();
+    map().all().forEach(shard -> follow(shard, all));
+    Layout layout = layout();
+    List<Plan> plans = new ArrayList<>(replicas.next(layout, nanos));
+    assertTrue(plans.isEmpty() || plans.size() + layout.changing() <= rules.movesAtOnce());
+    if (plans.isEmpty() && ranges.next(layout, nanos) instanceof Plan plan) {
+      plans.add(plan);
+    }
+    for (Plan plan : plans) {
+      switch (plan) {
+        case Plan.Change change -> {
+          apply(change.step());
+          changes.add(change.kind());
+        }
+        case Plan.Halving halving -> halve(halving.id());
+      }
+    }
+    for (String node : nodes.keySet()) { // all decide at once, as real nodes may
+      if (Placement.ofLeader(layout, node, _ -> true) instanceof Placement.Shift shift) {
+        leaders.put(shift.shard().id(), shift.to().id());
+        changes.add(Kind.LEADER);
+      }
+    }
+  }
+
+  private void halve(long id) {
+    KeyRange range =
+        map().find(id) instanceof Shard shard
+            ? shard.range()
+            : new KeyRange(
+                null,
+                true,
+                map().live().isEmpty() ? null : map().live().getFirst().range().from(),
+                false);
+    int[] cells = cells(range).toArray();
+    if (cells.length < 2) {
+      ranges.couldNotSplit(id, nanos);
+      changes.add(Kind.SPLIT_FAILED);
+      return;
+    }
+    orders()
+        .halve(id, new SurveyReply.Half(range.from(key(cells[cells.length / 2]), true), 50), true)
+        .steps()
+        .forEach(this::apply);
+    changes.add(Kind.SPLIT);
+  }
+
+  private void follow(Shard shard, List<Member> all) {
+    List<String> voters =
+        members.computeIfAbsent(shard.id(), _ -> new ArrayList<>(shard.replicas().keySet()));
+    if (!hasQuorum(voters)) {
+      leaders.remove(shard.id());
+      return;
+    }
+    if (map().hasTurn(shard)) {
+      apply(
+          new ShardStep.Advance(
+              shard.id(), shard.move().back() ? Shard.Stage.ENDED : Shard.Stage.SERVING, true));
+    }
+    if (ShardMembers.next(
+            shard.replicas().keySet(), voters.stream().map(this::member).toList(), all)
+        instanceof ShardMembers.Step(Member node, boolean joins)) {
+      assertTrue(joins ? voters.add(node.id()) : voters.remove(node.id()));
+      assertTrue(hasQuorum(voters), "a change of members cost the quorum");
+    }
+    List<String> up = voters.stream().filter(this::answers).toList();
+    leaders.compute(shard.id(), (_, old) -> old != null && up.contains(old) ? old : up.getFirst());
+  }
+
+  private boolean hasQuorum(List<String> voters) {
+    return 2 * voters.stream().filter(this::answers).count() > voters.size();
+  }
+
+  private boolean answers(String id) {
+    return nodes.get(id) instanceof Layout.Node node && node.answers();
+  }
+
+  Member member(String id) {
+    return new Member(
+        id, id, true, answers(id) ? "follower" : Member.UNREACHABLE, null, null, 1, 1, 0, null);
+  }
+}
