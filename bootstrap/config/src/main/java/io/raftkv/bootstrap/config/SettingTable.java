@@ -29,6 +29,7 @@ final class SettingTable {
           "cache",
           "etcd",
           "raft",
+          "shards",
           "auth",
           "tls",
           "observability",
