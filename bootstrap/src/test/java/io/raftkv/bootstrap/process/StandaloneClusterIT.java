@@ -8,6 +8,7 @@ import io.raftkv.bootstrap.cluster.MayRunAgain;
 import io.raftkv.bootstrap.config.NodeVersion;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,12 +47,27 @@ final class StandaloneClusterIT {
             "{\"node_id\":\"alone-1\",\"is_leader\":true,\"state\":\"standalone\","
                 + "\"leader_id\":\"alone-1\",\"leader_address\":\"\",\"term\":0,"
                 + "\"commit_index\":1,\"applied_index\":1,\"last_log_index\":1,"
-                + "\"last_log_term\":0,\"num_peers\":0,\"leadership_changes\":0}\n",
-            client.get("/cluster/leadership").text());
+                + "\"last_log_term\":0,\"num_peers\":0,\"leadership_changes\":0",
+            leadershipUpToCondition(server, client));
         assertChangesRefused(client);
         assertFalse(client.get("/stats").text().contains("\"raft\""));
       }
       assertFalse((server.out() + server.err()).contains("nobody"));
+    }
+  }
+
+  /** Waits until the node has looked at its condition, and returns all that stands before it. */
+  private static String leadershipUpToCondition(ServerProcess server, ServerClient client)
+      throws Exception {
+    long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
+    while (true) {
+      String text = client.get("/cluster/leadership").text();
+      int condition = text.indexOf(",\"uptime_seconds\":");
+      if (condition >= 0) {
+        return text.substring(0, condition);
+      }
+      assertTrue(System.nanoTime() < deadline, text);
+      server.runFor(Duration.ofMillis(50));
     }
   }
 
