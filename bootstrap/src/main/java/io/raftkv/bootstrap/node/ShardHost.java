@@ -222,7 +222,8 @@ final class ShardHost implements ShardGroups {
         .forEach(kept -> quotas.put(kept.range(), kept.quotaBytes()));
     Map<Group, Long> all = new HashMap<>(Map.of(first, Long.MAX_VALUE)); // with their own quotas
     for (Shard shard : table.all()) {
-      if (of(shard.id()) instanceof Group group) {
+      Group group = of(shard.id());
+      if (group != null) {
         all.put(group, quotas.getOrDefault(shard.range(), Long.MAX_VALUE));
       }
     }

@@ -26,7 +26,7 @@ final class ShardMembersIT {
   @RegisterExtension static final Clusters CLUSTERS = new Clusters();
   @TempDir static Path folder;
   private static ClusterProcesses cluster;
-  private static ShardAdmin admin;
+  private ShardAdmin admin;
 
   @BeforeAll
   static void form() throws IOException {
@@ -64,11 +64,11 @@ final class ShardMembersIT {
     admin = new ShardAdmin(cluster.nodes().getFirst());
   }
 
-  private static List<ClusterNode> holders(long id) {
+  private List<ClusterNode> holders(long id) {
     return admin.nodes(id).stream().map(cluster::node).toList();
   }
 
-  private static List<ClusterNode> others(long id) {
+  private List<ClusterNode> others(long id) {
     return cluster.without(holders(id).toArray(ClusterNode[]::new));
   }
 
