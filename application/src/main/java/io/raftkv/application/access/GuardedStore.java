@@ -17,6 +17,7 @@ import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.rooted.Tenancy;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
@@ -284,7 +285,22 @@ final class GuardedStore implements KeyValueStore {
 
   @Override
   public CompletableFuture<WriteReply> compact(long revision) {
-    return compacting(access.decide(caller, Action.COMPACT), () -> store.compact(revision));
+    return compacting(
+        access.decide(caller, Action.COMPACT),
+        () -> store.compact(revision).thenCompose(ended -> repeatedForOwner(revision, ended)));
+  }
+
+  /**
+   * Repeats the compaction of a user's own shard if the directory has changed meanwhile. The state
+   * machine then judges anew, and does not know whose shard it is.
+   */
+  private CompletableFuture<WriteReply> repeatedForOwner(long revision, WriteReply ended) {
+    return ended instanceof WriteReply.Denied
+            && !access.callers().isCurrent(caller)
+            && access.callers().refreshed(caller) instanceof Callers.Refreshed.Valid(Caller now)
+            && new Tenancy(now, access.shards()).mayCompact()
+        ? access.guarded(now).compact(revision)
+        : CompletableFuture.completedFuture(ended);
   }
 
   @Override

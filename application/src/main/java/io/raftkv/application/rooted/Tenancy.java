@@ -26,8 +26,11 @@ public record Tenancy(Caller caller, ShardMap map) {
   /** Returns the shard that consists of the caller's root, if the caller may read all of it. */
   public @Nullable Shard ownShard() {
     Key root = caller.root();
-    return root != null
-            && map.shardOf(root) instanceof Shard shard
+    if (root == null) {
+      return null;
+    }
+    Shard shard = map.shardOf(root);
+    return shard != null
             && shard.stage() == Shard.Stage.SERVING
             && isSetApart(shard, map)
             && KeyRanges.of(List.of(KeyRange.prefix(root.toByteArray())))
@@ -40,7 +43,8 @@ public record Tenancy(Caller caller, ShardMap map) {
 
   /** Returns whether the caller has a shard of its own, and may change all of it. */
   public boolean mayCompact() {
-    return ownShard() instanceof Shard shard && caller.rights().writable().covers(shard.range());
+    Shard shard = ownShard();
+    return shard != null && caller.rights().writable().covers(shard.range());
   }
 
   /** Returns the group that has all keys which the caller may read; otherwise {@link #FIRST}. */

@@ -28,7 +28,6 @@ import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -78,13 +77,6 @@ public final class MemberSnapshots implements SnapshotStore {
   /** Returns the path of the file that names the cluster and the node of the data folder. */
   public static Path memberFile(Path dataFolder) {
     return dataFolder.resolve(DataFolderNames.MEMBER);
-  }
-
-  /** Returns whether the data folder has a snapshot that belongs to no cluster yet. */
-  public static boolean isRecovered(Path dataFolder) {
-    Path snapshots = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
-    String[] names = Files.exists(memberFile(dataFolder)) ? null : snapshots.toFile().list();
-    return names != null && Arrays.stream(names).anyMatch(SnapshotFolder::isSnapshot);
   }
 
   @Override

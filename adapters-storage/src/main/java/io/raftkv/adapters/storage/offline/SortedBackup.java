@@ -121,7 +121,8 @@ final class SortedBackup implements StateSink, AutoCloseable {
       long lease) {
     check.add(key, value, version, createRevision, modRevision, deadlineMillis, lease);
     ShardMap map = layout().map();
-    if (lease != Command.NO_LEASE && map.shardOf(key) instanceof Shard shard) {
+    Shard shard = lease == Command.NO_LEASE ? null : map.shardOf(key);
+    if (shard != null) {
       loans.add(new ShardEntry.Loan(lease, shard.id()));
     }
     while (!unfinished.isEmpty() && !unfinished.getFirst().range().reachesUpTo(key)) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The folders of one group of a stopped node: the first group's, or those of a shard. Each shard
- * has folders like those of a node, below {@code shards}.
+ * has folders like those of a node, below {@code shards/}.
  *
  * @param shard the id of the shard; 0 for the first group
  * @param raft the folder of the Raft log; null for the server's default

@@ -76,7 +76,8 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             .setRaftIndex(shownIndex(leadership.commitIndex()))
             .setRaftTerm(heads.term())
             .setRaftAppliedIndex(shownIndex(leadership.appliedIndex()));
-    if (tenancy.ownShard() instanceof Shard own) {
+    Shard own = tenancy.ownShard();
+    if (own != null) {
       describe(own, tenancy.map(), status);
     }
     String leader = leadership.leaderId();
