@@ -107,6 +107,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
   @Override
   public void onHeaders(Metadata headers) {
     answering = true;
+    endpoint.heard(headers);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.raftkv.client;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.inprocess.InProcessChannelBuilder;
@@ -40,21 +41,36 @@ final class Channels {
     ChannelCredentials credentials = credentials(settings.tls());
     List<Endpoint> endpoints = new ArrayList<>();
     for (String name : settings.endpoints()) {
-      ManagedChannelBuilder<?> builder =
-          name.startsWith(IN_PROCESS)
-              ? InProcess.channel(name.substring(IN_PROCESS.length()))
-              : toServer(settings, name, credentials);
       endpoints.add(
-          new Endpoint(
-              name,
-              endpoints.size(),
-              builder
-                  .disableRetry() // the client has its own
-                  .executor(executor)
-                  .maxInboundMessageSize(settings.maxMessageBytes())
-                  .build()));
+          new Endpoint(name, endpoints.size(), channel(settings, name, credentials, executor)));
     }
     return endpoints;
+  }
+
+  /**
+   * Creates a channel to an address that a node advertises.
+   *
+   * @throws IllegalArgumentException if the address or a file of the TLS settings is invalid
+   */
+  static ManagedChannel toNode(ClientSettings settings, String address, Executor executor) {
+    RaftKvClientBuilder.checkEndpoint(address);
+    if (address.startsWith(IN_PROCESS) && !settings.endpoints().get(0).startsWith(IN_PROCESS)) {
+      throw new IllegalArgumentException("not a host:port: " + address);
+    }
+    return channel(settings, address, credentials(settings.tls()), executor);
+  }
+
+  private static ManagedChannel channel(
+      ClientSettings settings, String name, ChannelCredentials credentials, Executor executor) {
+    ManagedChannelBuilder<?> builder =
+        name.startsWith(IN_PROCESS)
+            ? InProcess.channel(name.substring(IN_PROCESS.length()))
+            : toServer(settings, name, credentials);
+    return builder
+        .disableRetry() // the client has its own
+        .executor(executor)
+        .maxInboundMessageSize(settings.maxMessageBytes())
+        .build();
   }
 
   /**

@@ -24,6 +24,7 @@ final class ClientCore {
   private final ClientThreads threads;
   private final Endpoints endpoints;
   private final LeaseRenewals renewals = new LeaseRenewals(this);
+  private final Router router = new Router(this);
   private final WriteWindow window = new WriteWindow(WAITING_WRITES_MAX);
   private final String clientId;
   private final @Nullable LoginSession login;
@@ -54,6 +55,10 @@ final class ClientCore {
 
   Endpoints endpoints() {
     return endpoints;
+  }
+
+  Router router() {
+    return router;
   }
 
   LeaseRenewals renewals() {
@@ -130,6 +135,7 @@ final class ClientCore {
     }
     closed = true;
     pending.forEach(Pending::clientClosed);
+    router.close();
     endpoints.all().forEach(Endpoint::close);
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX);
     try {

@@ -19,4 +19,5 @@ record ClientSettings(
     int maxMessageBytes,
     Duration keepAlive,
     String name,
+    boolean directRouting,
     @Nullable Executor executor) {}

@@ -2,19 +2,26 @@ package io.raftkv.client;
 
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** A server that the client can ask. Thread-safe. */
 final class Endpoint {
   /** The shortest time between two attempts to reconnect. */
   private static final long RECONNECT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  private static final Metadata.Key<String> NODE =
+      Metadata.Key.of("raftkv-node", Metadata.ASCII_STRING_MARSHALLER);
+
   private final String name;
   private final int index;
   private final ManagedChannel channel;
   private final AtomicLong reconnectedAt =
       new AtomicLong(System.nanoTime() - RECONNECT_INTERVAL_NANOS);
+
+  private volatile @Nullable String tag;
 
   Endpoint(String name, int index, ManagedChannel channel) {
     this.name = name;
@@ -25,6 +32,16 @@ final class Endpoint {
   /** Returns the name from the client's settings. */
   String name() {
     return name;
+  }
+
+  /** Takes the headers of a response. */
+  void heard(Metadata headers) {
+    tag = headers.get(NODE);
+  }
+
+  /** Returns the tag of the node that has answered last; null unless its store has shards. */
+  @Nullable String tag() {
+    return tag;
   }
 
   int index() {

@@ -36,7 +36,11 @@ final class Endpoints {
 
   /** Returns the number of endpoints that were not tried yet. */
   int untried(Set<Endpoint> tried) {
-    return all.size() - tried.size();
+    int untried = 0;
+    for (Endpoint endpoint : all) {
+      untried += tried.contains(endpoint) ? 0 : 1;
+    }
+    return untried;
   }
 
   /** Makes the next endpoint the current one, if this one still is. */

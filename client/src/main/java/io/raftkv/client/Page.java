@@ -7,7 +7,8 @@ import java.util.OptionalLong;
 /**
  * A page of a range. Immutable.
  *
- * @param revision the revision of the store that the entries show, on this page and the next ones
+ * @param revision the revision of the store that the entries show, on this page and the next ones.
+ *     Over several shards, it is that of the last entry's shard
  * @param entries the entries, in the order of the query
  * @param next the query for the next page; empty on the last page
  * @param total the number of keys in the range of the query; empty unless the query is {@linkplain

@@ -36,6 +36,7 @@ public final class RaftKvClientBuilder {
   private int maxMessageBytes = MESSAGE_BYTES;
   private Duration keepAlive = KEEP_ALIVE_LEAST;
   private String name = "java";
+  private boolean directRouting = true;
   private @Nullable Executor executor;
 
   RaftKvClientBuilder() {}
@@ -154,6 +155,16 @@ public final class RaftKvClientBuilder {
   }
 
   /**
+   * Sets whether calls about one key go straight to a node of the key's shard: true by default. The
+   * client then also connects to the addresses that the nodes advertise. Switch it off if all calls
+   * must pass a proxy.
+   */
+  public RaftKvClientBuilder directRouting(boolean enabled) {
+    directRouting = enabled;
+    return this;
+  }
+
+  /**
    * Creates the client, which connects when it is first used.
    *
    * @throws IllegalArgumentException if a setting is invalid; the message begins with its name
@@ -198,6 +209,7 @@ public final class RaftKvClientBuilder {
             maxMessageBytes,
             keepAlive,
             name,
+            directRouting,
             executor));
   }
 
@@ -207,7 +219,7 @@ public final class RaftKvClientBuilder {
     }
   }
 
-  private static void checkEndpoint(String endpoint) {
+  static void checkEndpoint(String endpoint) {
     if (endpoint.startsWith(Channels.IN_PROCESS)) {
       return;
     }

@@ -107,6 +107,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   }
 
   private void sendNext() {
+    Q message = message();
+    Endpoint direct = core.router().pick(message);
     Endpoint endpoint = null;
     Attempt<Q, R> next = null;
     lock.lock();
@@ -114,7 +116,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       if (ended) {
         return;
       }
-      endpoint = core.endpoints().pick(tried);
+      endpoint = attempts == 0 && direct != null ? direct : core.endpoints().pick(tried);
       if (endpoint == null) {
         tried.clear();
         endpoint = core.endpoints().pick(tried);
@@ -130,7 +132,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     } finally {
       lock.unlock();
     }
-    Q message = message();
+
     if (message.getSerializedSize() > core.settings().maxMessageBytes()) {
       abandon(
           RaftKvException.REQUEST_TOO_LARGE,
@@ -254,6 +256,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     }
     if (fault.isRetriable(spec.kind()) || fault.isForeign()) {
       core.endpoints().failed(endpoint);
+      core.router().failed(endpoint, fault);
     }
     if (wait == null) {
       fail(reason);

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class WatchPosition {
   private final WatchQuery query;
   private long next; // the first revision that was not reported; 0 while unknown
+  private String token = ""; // the position instead, while the keys are in several shards
   private boolean initial; // whether the current keys come next
   private boolean initialBegun;
   private boolean opened;
@@ -41,7 +42,9 @@ final class WatchPosition {
         WatchRequest.newBuilder()
             .setRange(Messages.range(query.range()))
             .setInitial(initial)
-            .setStartRevision(initial ? 0 : next)
+            .setStartRevision(initial || !token.isEmpty() ? 0 : next)
+            .setAcrossShards(true)
+            .setResumeToken(token)
             .setPrevious(query.hasPrevious())
             .setProgressIntervalMillis(Math.toIntExact(query.progressInterval().toMillis()));
     query.types().forEach(type -> request.addTypes(type(type)));
@@ -52,10 +55,17 @@ final class WatchPosition {
   void restart() {
     initial = true;
     next = 0;
+    token = "";
   }
 
   /** Returns the signal for a response, or null if the response is no news. */
   @Nullable WatchSignal signal(WatchResponse response) {
+    if (response.getUpdateCase() != WatchResponse.UpdateCase.UPDATE_NOT_SET) {
+      if (!token.isEmpty() || !response.getResumeToken().isEmpty()) {
+        next = 0; // the last revision may be that of another shard
+      }
+      token = response.getResumeToken();
+    }
     return switch (response.getUpdateCase()) {
       case OPENED -> opened(response.getOpened().getRevision());
       case INITIAL -> initial(response.getInitial());

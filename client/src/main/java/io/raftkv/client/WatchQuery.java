@@ -55,7 +55,9 @@ public final class WatchQuery {
   }
 
   /**
-   * Returns a copy that begins with the changes of this revision, and without the current keys.
+   * Returns a copy that begins with the changes of this revision, and without the current keys. If
+   * the keys were in several shards then, the watch ends with {@code compacted}: use {@link
+   * #withInitial} for such keys.
    *
    * @throws IllegalArgumentException if the revision is not positive
    */

@@ -29,6 +29,8 @@ public sealed interface WatchSignal {
 
   /**
    * All changes of the watched keys in one revision. Each revision is reported once, and in order.
+   * If the keys are in several shards, that holds for each shard and for each key, but revisions
+   * may go back from one shard to another.
    *
    * @param index the index of the log entry
    * @param term the term of the log entry

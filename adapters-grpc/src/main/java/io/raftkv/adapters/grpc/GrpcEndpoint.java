@@ -59,6 +59,7 @@ public final class GrpcEndpoint {
   private final UseCases useCases;
   private final HealthStatusManager health; // guarded by itself
   private final LastingStreams streams;
+  private final RoutingTable routes;
   private boolean draining; // guarded by health
 
   private GrpcEndpoint(
@@ -66,12 +67,14 @@ public final class GrpcEndpoint {
       ServerSockets sockets,
       UseCases useCases,
       HealthStatusManager health,
-      LastingStreams streams) {
+      LastingStreams streams,
+      RoutingTable routes) {
     this.server = server;
     this.sockets = sockets;
     this.useCases = useCases;
     this.health = health;
     this.streams = streams;
+    this.routes = routes;
   }
 
   /**
@@ -86,6 +89,7 @@ public final class GrpcEndpoint {
       throws IOException {
     HealthStatusManager health = new HealthStatusManager();
     LastingStreams streams = new LastingStreams();
+    RoutingTable routes = new RoutingTable(useCases.cluster(), useCases.shards());
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address(options))
             .directExecutor() // no call blocks
@@ -97,6 +101,7 @@ public final class GrpcEndpoint {
             .keepAliveTimeout(KEEPALIVE_ANSWER.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveTime(PINGS_LEAST_APART.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
+            .intercept(routes)
             .intercept(streams)
             .intercept(new CallGate(useCases.entrance()))
             // The last interceptor is called first.
@@ -104,7 +109,7 @@ public final class GrpcEndpoint {
     for (BindableService service :
         List.of(
             new KvStoreService(useCases, scans, options),
-            new KvService(useCases, scans, options),
+            new KvService(useCases, scans, options, routes),
             new LeaseService(),
             new LockService(new LockMessages(options.maxKeyBytes())),
             new ElectionService(new LockMessages(options.maxKeyBytes())),
@@ -120,7 +125,8 @@ public final class GrpcEndpoint {
     }
     ServerSockets sockets = new ServerSockets("raftkv-grpc", options.maxConnections());
     sockets.addTo(builder);
-    GrpcEndpoint endpoint = new GrpcEndpoint(builder.build(), sockets, useCases, health, streams);
+    GrpcEndpoint endpoint =
+        new GrpcEndpoint(builder.build(), sockets, useCases, health, streams, routes);
     endpoint.look();
     try {
       endpoint.server.start();
@@ -167,6 +173,7 @@ public final class GrpcEndpoint {
 
   /** Updates the health service with the node's current state. Called regularly. */
   public void look() {
+    routes.look();
     NodeStatus status = useCases.node().status();
     synchronized (health) {
       tellServed(!draining && status.notReady() == null);

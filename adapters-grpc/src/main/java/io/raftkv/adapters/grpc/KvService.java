@@ -9,6 +9,7 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Transaction;
+import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Command;
@@ -23,6 +24,8 @@ import io.raftkv.protocol.v1.DeleteRequest;
 import io.raftkv.protocol.v1.DeleteResponse;
 import io.raftkv.protocol.v1.GetRequest;
 import io.raftkv.protocol.v1.GetResponse;
+import io.raftkv.protocol.v1.GetRoutesRequest;
+import io.raftkv.protocol.v1.GetRoutesResponse;
 import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.OrderedTxnRequest;
 import io.raftkv.protocol.v1.OrderedTxnResponse;
@@ -51,8 +54,10 @@ final class KvService extends KVGrpc.KVImplBase {
   private final TxnMessages txnMessages;
   private final OrderedTxnMessages orderedMessages;
   private final WatchMessages watchMessages;
+  private final RoutingTable routes;
 
-  KvService(UseCases useCases, Executor scans, GrpcOptions options) {
+  KvService(UseCases useCases, Executor scans, GrpcOptions options, RoutingTable routes) {
+    this.routes = routes;
     this.scans = scans;
     this.maxKeyBytes = options.maxKeyBytes();
     this.maxValueBytes = options.maxRequestBytes();
@@ -255,12 +260,20 @@ final class KvService extends KVGrpc.KVImplBase {
   public void watch(WatchRequest request, StreamObserver<WatchResponse> client) {
     Answer.openStream(
         client,
-        () ->
-            WatchStream.open(
-                CallGate.ADMISSION.get().watches(),
-                watchMessages.query(request),
-                client,
-                (signal, next) ->
-                    next.accept(watchMessages.response(signal, request.getPrevious()))));
+        () -> {
+          WatchQuery query = watchMessages.query(request);
+          WatchStream.open(
+              CallGate.ADMISSION.get().watches(),
+              query,
+              client,
+              new WatchResponses(watchMessages, request, query));
+        });
+  }
+
+  @Override
+  public void getRoutes(GetRoutesRequest request, StreamObserver<GetRoutesResponse> client) {
+    Answer.handle(
+        client,
+        answer -> answer.send(routes.answer(CallGate.ADMISSION.get(), request.getKnownVersion())));
   }
 }

@@ -53,7 +53,7 @@ final class LegacyWatches {
               CallGate.ADMISSION.get().watches(),
               query,
               (ServerCallStreamObserver<WatchEvent>) client,
-              (signal, messages) -> events(signal, operations, messages));
+              (signal, _, messages) -> events(signal, operations, messages));
         });
   }
 

@@ -59,6 +59,7 @@ final class MethodRules {
         KVStoreGrpc.getWatchMethod(),
         KVGrpc.getGetMethod(),
         KVGrpc.getRangeMethod(),
+        KVGrpc.getGetRoutesMethod(),
         KVGrpc.getWatchMethod(),
         LeaseGrpc.getGetMethod(),
         LeaseGrpc.getListMethod(),

@@ -1,7 +1,9 @@
 package io.raftkv.adapters.grpc;
 
+import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
+import io.raftkv.application.edge.ResumeTokens;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.state.Changes;
 import io.raftkv.domain.state.KeyChange;
@@ -45,7 +47,22 @@ final class WatchMessages {
         request.getInitial(),
         progress == 0
             ? WatchQuery.PROGRESS_INTERVAL
-            : Duration.ofMillis(Math.max(PROGRESS_MILLIS_LEAST, progress)));
+            : Duration.ofMillis(Math.max(PROGRESS_MILLIS_LEAST, progress)),
+        request.getResumeToken().isEmpty() ? null : token(request));
+  }
+
+  private ResumeToken token(WatchRequest request) {
+    if (request.getStartRevision() != 0 || request.getInitial()) {
+      throw CallFault.invalid(
+          "invalid_request", "resume_token is the start: leave out start_revision and initial");
+    }
+    ResumeToken token =
+        ResumeTokens.parse(request.getResumeToken(), messages.range(request.getRange()));
+    if (token == null) {
+      throw CallFault.invalid(
+          "invalid_revision", "resume_token is not from a response to a watch of this range");
+    }
+    return token;
   }
 
   private static Set<KeyChange.Kind> kinds(List<EventType> types) {

@@ -2,6 +2,7 @@ package io.raftkv.adapters.grpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.Watch;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
@@ -10,8 +11,8 @@ import io.raftkv.application.api.Watches;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A watch that sends messages over a call's stream, as fast as the client reads them.
@@ -20,10 +21,22 @@ import java.util.function.Consumer;
  */
 final class WatchStream<R> implements Watcher {
   private final ServerCallStreamObserver<R> client;
-  private final BiConsumer<WatchSignal, Consumer<R>> messages;
+  private final Translation<R> messages;
 
-  private WatchStream(
-      ServerCallStreamObserver<R> client, BiConsumer<WatchSignal, Consumer<R>> messages) {
+  private final CompletableFuture<Watch> watch = new CompletableFuture<>();
+  private boolean ended;
+
+  /** The conversion of signals to messages. */
+  @FunctionalInterface
+  interface Translation<R> {
+    /**
+     * Sends the messages for a signal, or ends the watch by a {@link CallFault}. The token is null
+     * within one shard.
+     */
+    void send(WatchSignal signal, @Nullable ResumeToken after, Consumer<R> client);
+  }
+
+  private WatchStream(ServerCallStreamObserver<R> client, Translation<R> messages) {
     this.client = client;
     this.messages = messages;
   }
@@ -35,16 +48,14 @@ final class WatchStream<R> implements Watcher {
    *     the signal that ends the watch
    */
   static <R> void open(
-      Watches watches,
-      WatchQuery query,
-      StreamObserver<R> observer,
-      BiConsumer<WatchSignal, Consumer<R>> messages) {
+      Watches watches, WatchQuery query, StreamObserver<R> observer, Translation<R> messages) {
     ServerCallStreamObserver<R> client = (ServerCallStreamObserver<R>) observer;
     // The handlers must be set before this method returns, because then the call begins.
-    CompletableFuture<Watch> watch = new CompletableFuture<>();
+    WatchStream<R> stream = new WatchStream<>(client, messages);
+    CompletableFuture<Watch> watch = stream.watch;
     client.setOnReadyHandler(() -> then(watch, Watch::ready));
     client.setOnCancelHandler(() -> then(watch, Watch::cancel));
-    watch.complete(watches.open(query, new WatchStream<>(client, messages)));
+    watch.complete(watches.open(query, stream));
   }
 
   private static void then(CompletableFuture<Watch> watch, Consumer<Watch> step) {
@@ -58,11 +69,32 @@ final class WatchStream<R> implements Watcher {
 
   @Override
   public void next(WatchSignal signal) {
-    if (signal instanceof WatchSignal.Ended ended) {
-      Problem problem = Problems.of(ended);
-      client.onError(Statuses.of(problem).asRuntimeException(Statuses.trailers(problem)));
-    } else {
-      messages.accept(signal, client::onNext);
+    send(signal, null);
+  }
+
+  @Override
+  public void next(WatchSignal signal, ResumeToken after) {
+    send(signal, after);
+  }
+
+  private void send(WatchSignal signal, @Nullable ResumeToken after) {
+    if (ended) {
+      return;
     }
+    if (signal instanceof WatchSignal.Ended why) {
+      fail(Problems.of(why));
+      return;
+    }
+    try {
+      messages.send(signal, after, client::onNext);
+    } catch (CallFault fault) {
+      then(watch, Watch::cancel);
+      fail(fault.problem());
+    }
+  }
+
+  private void fail(Problem problem) {
+    ended = true;
+    client.onError(Statuses.of(problem).asRuntimeException(Statuses.trailers(problem)));
   }
 }

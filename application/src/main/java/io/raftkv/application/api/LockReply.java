@@ -29,4 +29,9 @@ public sealed interface LockReply<T> {
    * @param why the reason, as for a write
    */
   record Failed<T>(WriteReply why) implements LockReply<T> {}
+
+  /** Returns the reply about a queue that has no order, because its keys are in several shards. */
+  static <T> LockReply<T> divided() {
+    return new Unwatched<>(WatchSignal.Compacted.OVER_SHARDS);
+  }
 }

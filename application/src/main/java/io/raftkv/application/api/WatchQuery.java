@@ -4,6 +4,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyChange;
 import java.time.Duration;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys and changes that a watcher asks for.
@@ -16,6 +17,8 @@ import java.util.Set;
  *     all keys
  * @param initial whether to report the current keys first; not allowed with a start revision
  * @param progressInterval the time without a change after which the watch reports its progress
+ * @param resume the position after which the watch continues; null if it has none. Not allowed with
+ *     a start revision or the current keys
  */
 public record WatchQuery(
     KeyRange range,
@@ -23,17 +26,32 @@ public record WatchQuery(
     long startRevision,
     int told,
     boolean initial,
-    Duration progressInterval) {
+    Duration progressInterval,
+    @Nullable ResumeToken resume) {
   /** The progress interval of watchers who do not choose one. */
   public static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
   /** Copies the set, and refuses contradictory arguments. */
   public WatchQuery {
     kinds = Set.copyOf(kinds);
+    if (resume != null && (initial || startRevision > 0)) {
+      throw new IllegalArgumentException("a watch with a resume token has no other start");
+    }
     if (startRevision < 0 || told < 0 || (initial && startRevision > 0)) {
       throw new IllegalArgumentException(
           "a watch starts at a revision or with the keys as they are");
     }
+  }
+
+  /** Creates a query without a resume token. */
+  public WatchQuery(
+      KeyRange range,
+      Set<KeyChange.Kind> kinds,
+      long startRevision,
+      int told,
+      boolean initial,
+      Duration progressInterval) {
+    this(range, kinds, startRevision, told, initial, progressInterval, null);
   }
 
   /** Returns whether the watcher asks for this kind of change. */

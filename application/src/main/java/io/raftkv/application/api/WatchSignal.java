@@ -55,9 +55,13 @@ public sealed interface WatchSignal {
    *
    * @param resumeRevision the next revision that the watcher should have been told of; 0 if the
    *     watch must begin again with the current keys
-   * @param oldestRevision the oldest revision at which a watch can begin
+   * @param oldestRevision the oldest revision at which a watch can begin; 0 if there is none,
+   *     because the keys are in several shards
    */
-  record Compacted(long resumeRevision, long oldestRevision) implements Ended {}
+  record Compacted(long resumeRevision, long oldestRevision) implements Ended {
+    /** The end of a watch over several shards, for which no single revision stands. */
+    public static final Compacted OVER_SHARDS = new Compacted(0, 0);
+  }
 
   /** The caller may not watch these keys, or no longer may. */
   record Denied(Denial why) implements Ended {}

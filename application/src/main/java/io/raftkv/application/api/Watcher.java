@@ -17,6 +17,16 @@ public interface Watcher {
   void next(WatchSignal signal);
 
   /**
+   * Takes a signal while the watched keys are in several shards. Revisions ascend only within each
+   * shard then, and only a token resumes the watch.
+   *
+   * @param after the position after the signal. It counts once all initial keys have come
+   */
+  default void next(WatchSignal signal, ResumeToken after) {
+    next(signal);
+  }
+
+  /**
    * Notes that no further signal is due for now. A watcher may wait for this call in order to send
    * several signals in one message. The same rules apply as for {@link #next}.
    */

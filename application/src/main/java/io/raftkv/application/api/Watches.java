@@ -1,5 +1,7 @@
 package io.raftkv.application.api;
 
+import io.raftkv.domain.key.KeyRange;
+
 /** Opens watches, which report the changes of keys as this node applies them. Thread-safe. */
 @FunctionalInterface
 public interface Watches {
@@ -8,4 +10,9 @@ public interface Watches {
    * the watch could not be opened.
    */
   Watch open(WatchQuery query, Watcher watcher);
+
+  /** Returns whether the revisions of all keys of the range can be compared with each other. */
+  default boolean isInOneShard(KeyRange range) {
+    return true;
+  }
 }

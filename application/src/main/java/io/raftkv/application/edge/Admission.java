@@ -10,6 +10,9 @@ import io.raftkv.application.rooted.Root;
 import io.raftkv.application.rooted.Tenancy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Rights;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -96,6 +99,14 @@ public sealed interface Admission {
       return tenancy().ownShard() == null
           ? this
           : new Granted(entrance, caller, Action.READ_KEYS, name, judged);
+    }
+
+    /** Returns the parts of a range of the store that the caller may read, as its own keys. */
+    public List<KeyRange> readable(KeyRange range) {
+      Rights all = caller.rights();
+      Rights within =
+          new Rights(all.role(), KeyRanges.of(all.readable().intersect(range)), KeyRanges.NONE);
+      return Root.of(caller.root()).toCaller(within).readable().parts();
     }
 
     /** Returns the key-value store as the caller may see it. */

@@ -98,11 +98,14 @@ public final class KeyLocks implements Locks {
 
   @Override
   public CompletableFuture<LockReply<Queue>> show(Key name) {
-    return new QueueReader(store, name)
+    QueueReader reader = new QueueReader(store, name);
+    return reader
         .read()
         .thenApply(
             reading ->
                 switch (reading) {
+                  case Reading.Read _ when !watches.isInOneShard(reader.span()) ->
+                      LockReply.divided();
                   case Reading.Read(Queue queue) -> new LockReply.Done<>(queue);
                   case Reading.Failed(ReadFailure why) -> failed(why);
                 });
@@ -138,6 +141,8 @@ public final class KeyLocks implements Locks {
                   }
                   case LockReply.Failed<Queue>(WriteReply why) ->
                       CompletableFuture.completedFuture(new LockReply.Failed<>(why));
+                  case LockReply.Unwatched<Queue>(var why) ->
+                      CompletableFuture.completedFuture(new LockReply.Unwatched<>(why));
                   default -> throw new IllegalStateException("a reading has no such reply");
                 });
   }

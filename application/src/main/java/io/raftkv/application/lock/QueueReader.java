@@ -40,6 +40,11 @@ final class QueueReader {
     this.ranges = List.of(between('1', '9'), between('a', 'f'));
   }
 
+  /** Returns the range from the first possible contender to the last. */
+  KeyRange span() {
+    return between('1', 'f');
+  }
+
   /** Returns the beginning of the keys of all contenders. */
   static byte[] prefix(Key name) {
     return joined(name.toByteArray(), "/");

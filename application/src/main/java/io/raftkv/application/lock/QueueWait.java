@@ -149,9 +149,14 @@ abstract class QueueWait<T> implements Locks.Pending<T> {
     return due;
   }
 
+  private boolean isDivided() {
+    return !watches.isInOneShard(reader.span());
+  }
+
   /** Reads the queue. */
   final void look() {
     closeWatches();
+    boolean wasDivided = isDivided();
     await(
         reader.read(),
         reading -> {
@@ -159,6 +164,8 @@ abstract class QueueWait<T> implements Locks.Pending<T> {
             leave();
           } else {
             switch (reading) {
+              // Revisions of different shards do not tell which contender came first.
+              case Reading.Read _ when wasDivided || isDivided() -> fail(LockReply.divided());
               case Reading.Read(Queue queue) -> seen(queue);
               case Reading.Failed(ReadFailure.Denied(Denial why)) ->
                   fail(new LockReply.Failed<>(new WriteReply.Denied(why)));
@@ -179,7 +186,10 @@ abstract class QueueWait<T> implements Locks.Pending<T> {
   }
 
   static boolean mayPass(Refusal why) {
-    return why == Refusal.NO_LEADER || why == Refusal.OVERLOADED || why == Refusal.TIMED_OUT;
+    return why == Refusal.NO_LEADER
+        || why == Refusal.OVERLOADED
+        || why == Refusal.TIMED_OUT
+        || why == Refusal.MOVED;
   }
 
   /** Reads the queue again once the keys have changed after the revision. */
@@ -207,6 +217,7 @@ abstract class QueueWait<T> implements Locks.Pending<T> {
     if (opened != generation || isOver()) {
       return;
     }
+    closeWatches(); // a move ends all of them at once, and one reading is enough
     switch (signal) {
       case WatchSignal.Compacted _ -> retry(this::look);
       case WatchSignal.Refused(Refusal why) when mayPass(why) -> retry(this::look);

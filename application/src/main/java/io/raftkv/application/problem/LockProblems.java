@@ -28,6 +28,12 @@ public final class LockProblems {
               "lock_lost",
               "this lease does not hold the lock, or no longer waits for it: the lease has ended, or"
                   + " the lock was released; acquire the lock again");
+      case LockReply.Unwatched<?> unwatched when unwatched.equals(LockReply.divided()) ->
+          new Problem(
+              Kind.CONFLICT,
+              "several_shards",
+              "a border between shards divides the keys below this name; choose a name that is"
+                  + " no prefix of other keys, or merge these shards");
       case LockReply.Unwatched<?> unwatched -> Problems.of(unwatched.why());
       case LockReply.Failed<?> failed -> Problems.of(failed.why());
     };

@@ -140,6 +140,9 @@ public final class Problems {
   }
 
   private static Problem compacted(WatchSignal.Compacted ended) {
+    if (ended.oldestRevision() == 0) {
+      return WatchProblems.compactedOverShards();
+    }
     return new Problem(
         Kind.COMPACTED,
         "compacted",

@@ -1,10 +1,12 @@
 package io.raftkv.application.rooted;
 
+import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.Watch;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
 import io.raftkv.application.api.Watches;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.Changes;
 import io.raftkv.domain.state.KeyChange;
 import java.util.ArrayList;
@@ -29,7 +31,8 @@ final class RootedWatches implements Watches {
             query.startRevision(),
             query.told(),
             query.initial(),
-            query.progressInterval()),
+            query.progressInterval(),
+            query.resume()),
         new Watcher() {
           @Override
           public boolean isReady() {
@@ -42,10 +45,20 @@ final class RootedWatches implements Watches {
           }
 
           @Override
+          public void next(WatchSignal signal, ResumeToken after) {
+            watcher.next(toCaller(signal), after);
+          }
+
+          @Override
           public void pause() {
             watcher.pause();
           }
         });
+  }
+
+  @Override
+  public boolean isInOneShard(KeyRange range) {
+    return watches.isInOneShard(root.toStore(range));
   }
 
   private WatchSignal toCaller(WatchSignal signal) {

@@ -1,43 +1,51 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WatchSignal;
-import io.raftkv.application.api.Watcher;
+import io.raftkv.application.group.Group;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.application.visit.WatchReply;
-import io.raftkv.application.visit.WatchReply.Signal;
+import io.raftkv.application.visit.WatchReply.Note;
 import io.raftkv.application.visit.WatchVisit;
 import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.state.Changes;
+import io.raftkv.domain.state.KeyChange;
+import io.raftkv.domain.state.VersionedValue;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches for the clients of nodes that lack the keys. The other node fetches the signals, and
- * fetches no more while its client is slow. Thread-safe; all work is done on the thread of the
- * watches.
+ * Watches for the clients of nodes that lack the keys. The other node fetches the notes, and
+ * fetches no more while its client is slow. Further changes wait in the history then. Thread-safe;
+ * all work is done on the thread of the watches.
  */
 public final class HostedWatches {
-  /** The time after which an answer comes even if nothing has changed. */
-  static final Duration SILENCE = Duration.ofSeconds(5);
+  /** The interval of checks. A question that has waited for a whole one gets an empty answer. */
+  static final Duration CHECKS = Duration.ofSeconds(2);
 
-  /** The time after which a watch ends whose signals nobody fetches. */
-  private static final Duration ABANDONED = Duration.ofSeconds(30);
+  /** The number of checks without a question after which a watch ends. */
+  private static final int CHECKS_ABANDONED = 30;
 
-  /** The number of signals to keep until they are fetched. More of them wait in the history. */
-  private static final int SIGNALS_MAX = 500;
+  /** The approximate memory of a note or a key besides the bytes of keys and values. */
+  private static final int OVERHEAD_BYTES = 128;
+
+  private static final VisitReply ABSENT = new VisitReply.Absent();
+  private static final VisitReply NOTHING = new WatchReply.Notes(List.of());
 
   private final ShardGroups groups;
   private final ScheduledExecutorService watching;
-  private final Map<Long, Hosted> watches = new HashMap<>(); // used by the thread of the watches
+  private final Map<Long, Hosted> watches = new HashMap<>();
+  private boolean checking;
 
   /**
    * Creates an object without watches.
@@ -50,148 +58,171 @@ public final class HostedWatches {
   }
 
   CompletableFuture<VisitReply> answer(long shard, WatchVisit question) {
-    CompletableFuture<VisitReply> reply = new CompletableFuture<>();
-    watching.execute(() -> answer(question, reply));
-    return reply;
+    Group group = groups.of(shard);
+    return group == null || watching.isShutdown()
+        ? CompletableFuture.completedFuture(ABSENT)
+        : CompletableFuture.completedFuture(new LocalPlace(groups, shard, group))
+            .thenComposeAsync(place -> answer(place, question), watching);
   }
 
-  private void answer(WatchVisit question, CompletableFuture<VisitReply> reply) {
-    switch (question) {
-      case WatchVisit.Watch open -> {
-        long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
-        Hosted hosted = new Hosted(id);
-        watches.put(id, hosted);
-        hosted.begin(open);
-        hosted.listen(0, reply);
+  private CompletableFuture<VisitReply> answer(LocalPlace place, WatchVisit question) {
+    return switch (question) {
+      case WatchVisit.AskArrival asked -> Pursuit.answer(place, asked);
+      case WatchVisit.Open open -> {
+        Hosted hosted = new Hosted(place, open);
+        watches.put(open.watch(), hosted);
+        hosted.feed.open();
+        checkLater();
+        yield hosted.listen(OVERHEAD_BYTES);
       }
-      case WatchVisit.Listen(long id, long received) -> {
+      case WatchVisit.Listen(long id, int bytes) -> {
         Hosted hosted = watches.get(id);
-        if (hosted == null) {
-          reply.complete(new VisitReply.Absent());
-        } else {
-          hosted.listen(received, reply);
-        }
+        yield hosted == null ? CompletableFuture.completedFuture(ABSENT) : hosted.listen(bytes);
       }
-      case WatchVisit.AskProgress(long id) -> {
-        Hosted hosted = watches.get(id);
-        if (hosted != null) {
-          hosted.watch().askProgress();
-        }
-        reply.complete(new WatchReply.Signals(id, List.of()));
-      }
-      case WatchVisit.Unwatch(long id) -> {
-        Hosted hosted = watches.remove(id);
-        if (hosted != null) {
-          hosted.watch().cancel();
-        }
-        reply.complete(new WatchReply.Signals(id, List.of()));
-      }
+      case WatchVisit.AskProgress(long id, long request) ->
+          with(watches.get(id), hosted -> hosted.feed.askLatestProgress(request));
+      case WatchVisit.Unwatch(long id) -> with(watches.remove(id), Hosted::end);
+    };
+  }
+
+  private static CompletableFuture<VisitReply> with(
+      @Nullable Hosted hosted, Consumer<Hosted> step) {
+    if (hosted != null) {
+      step.accept(hosted);
+    }
+    return CompletableFuture.completedFuture(hosted == null ? ABSENT : NOTHING);
+  }
+
+  private void checkLater() {
+    if (!checking && !watches.isEmpty()) {
+      checking = true;
+      var _ = watching.schedule(this::check, CHECKS.toMillis(), TimeUnit.MILLISECONDS);
     }
   }
 
-  /** A watch, and the signals that the other node has not confirmed yet. */
-  private final class Hosted implements Watcher {
-    private final long id;
-    private final Deque<Signal> signals = new ArrayDeque<>();
+  private void check() {
+    checking = false;
+    checkLater();
+    for (Hosted hosted : watches.values()) {
+      hosted.checks++;
+      if (hosted.checks >= CHECKS_ABANDONED) {
+        hosted.end();
+      } else if (hosted.checks > 1) {
+        hosted.send();
+      }
+    }
+    watches.values().removeIf(hosted -> hosted.checks >= CHECKS_ABANDONED);
+  }
+
+  private static long bytes(Note note) {
+    return switch (note) {
+      case Note.Piece(KeyChange change, _) ->
+          bytes(change.key(), change.now()) + bytes(change.key(), change.before());
+      case Note.Told(WatchSignal.Initial part) ->
+          OVERHEAD_BYTES
+              + part.entries().stream().mapToLong(one -> bytes(one.key(), one.versioned())).sum();
+      default -> OVERHEAD_BYTES;
+    };
+  }
+
+  private static long bytes(Key key, @Nullable VersionedValue version) {
+    return version == null
+        ? 0
+        : (long) OVERHEAD_BYTES + key.size() + (version.isTombstone() ? 0 : version.value().size());
+  }
+
+  /** A watch, and the notes that the other node has not fetched yet. */
+  private final class Hosted implements Feed.Reader {
+    private final LocalFeed feed;
+    private final Deque<Note> notes = new ArrayDeque<>();
     private @Nullable CompletableFuture<VisitReply> listener;
-    private @Nullable ShardedWatch watch;
-    private long received;
-    private long fetches;
+    private long waitingBytes;
+    private int roomBytes;
+    private int checks; // since the last question
 
-    Hosted(long id) {
-      this.id = id;
+    Hosted(LocalPlace place, WatchVisit.Open open) {
+      feed = new LocalFeed(place, watching, open.query(), open.needsAll(), WatchPermit.FULL, this);
     }
 
-    void begin(WatchVisit.Watch open) {
-      ShardedWatch begun = new ShardedWatch(groups, watching, open.query(), WatchPermit.FULL, this);
-      watch = begun;
-      if (open.arrival() == null) {
-        begun.begin();
-      } else {
-        begun.follow(open.query().range(), open.arrival());
-      }
-    }
-
-    ShardedWatch watch() {
-      if (watch == null) {
-        throw new IllegalStateException("the watch has not begun");
-      }
-      return watch;
-    }
-
-    void listen(long confirmed, CompletableFuture<VisitReply> reply) {
-      answer(); // the other node has given up its former question
+    CompletableFuture<VisitReply> listen(int bytes) {
+      CompletableFuture<VisitReply> reply = new CompletableFuture<>();
       listener = reply;
-      long fetch = ++fetches;
-      for (; received < confirmed && !signals.isEmpty(); received++) {
-        signals.remove();
-      }
-      watch().ready();
-      if (signals.isEmpty()) {
-        after(SILENCE, fetch, this::answer);
-      } else {
-        answer();
-      }
+      roomBytes = bytes;
+      checks = 0;
+      pause();
+      feed.ready();
+      return reply;
     }
 
-    /** Runs the task after the time if nobody has fetched signals meanwhile. */
-    private void after(Duration time, long fetch, Runnable task) {
-      var _ =
-          watching.schedule(
-              () -> {
-                if (fetches == fetch) {
-                  task.run();
-                }
-              },
-              time.toMillis(),
-              TimeUnit.MILLISECONDS);
-    }
-
-    private void answer() {
+    void send() {
       CompletableFuture<VisitReply> waiting = listener;
       if (waiting == null) {
         return;
       }
       listener = null;
-      waiting.complete(new WatchReply.Signals(id, List.copyOf(signals)));
-      after(ABANDONED, fetches, this::abandon);
+      List<Note> sent = new ArrayList<>();
+      long rest = waitingBytes - roomBytes;
+      while (!notes.isEmpty() && (waitingBytes > rest || notes.peek() instanceof Note.Whole)) {
+        sent.add(notes.remove());
+        waitingBytes -= bytes(sent.getLast());
+      }
+      waiting.complete(new WatchReply.Notes(sent));
     }
 
-    private void abandon() {
-      if (watches.remove(id) != null) {
-        watch().cancel();
-      }
+    void end() {
+      feed.cancel();
+      notes.clear();
+      send();
     }
 
     @Override
-    public boolean isReady() {
-      return signals.size() < SIGNALS_MAX;
+    public boolean hasRoom() {
+      return waitingBytes < roomBytes;
     }
 
     @Override
-    public void next(WatchSignal signal) {
-      signals.add(Signal.of(signal));
-      if (signal instanceof WatchSignal.Ended) {
-        pause();
+    public void take(Note note) {
+      switch (note) {
+        case Note.Told(WatchSignal.Changed(Changes of, List<KeyChange> shown)) ->
+            addPieces(of, shown);
+        case Note.Told(WatchSignal.Ended _) -> {
+          add(note);
+          send();
+        }
+        case Note.Reached _ when notes.peekLast() instanceof Note.Reached -> {
+          notes.removeLast();
+          notes.add(note);
+        }
+        default -> add(note);
       }
+    }
+
+    /** Adds all changes, since positions within a revision count those that are not shown, too. */
+    private void addPieces(Changes of, List<KeyChange> shown) {
+      int next = 0;
+      for (KeyChange change : of.changes()) {
+        if (next < shown.size() && shown.get(next).equals(change)) {
+          next++;
+          add(new Note.Piece(change, true));
+        } else {
+          add(
+              new Note.Piece(
+                  new KeyChange(change.kind(), change.key(), change.now(), false, null), false));
+        }
+      }
+      add(new Note.Whole(of.revision(), of.index(), of.term(), of.atMillis()));
+    }
+
+    private void add(Note note) {
+      notes.add(note);
+      waitingBytes += bytes(note);
     }
 
     @Override
     public void pause() {
-      if (!signals.isEmpty()) {
-        answer();
+      if (!notes.isEmpty()) {
+        send();
       }
     }
-  }
-
-  /** Ends all watches, so that their clients go to another node. */
-  public void stop() {
-    watching.execute(
-        () -> {
-          for (Hosted hosted : List.copyOf(watches.values())) {
-            hosted.next(new WatchSignal.Refused(Refusal.SHUTTING_DOWN));
-          }
-          watches.clear();
-        });
   }
 }

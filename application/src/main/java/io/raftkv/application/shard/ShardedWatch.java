@@ -1,34 +1,64 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.Watch;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
 import io.raftkv.application.watch.WatchPermit;
-import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.state.KeyChange;
+import io.raftkv.domain.state.KeyEntry;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One watch over the groups that serve its keys. When keys move, the watch follows them: the old
- * group tells everything up to the move, and the new one the rest.
+ * One watch over the groups that serve its keys. Each group reports its changes, and when keys come
+ * and leave. The watch passes the arrival of keys only after their departure, so the changes of
+ * each key keep their order.
  *
- * <p>Changes of one shard come in their order. Revisions of different shards cannot be compared, so
- * a watch over several can only begin now, not at a revision. Only the thread of the watches uses
- * an object of this class, except for the methods of {@link Watch}.
+ * <p>Only the thread of the watches uses an object of this class, except for {@link #begin}, {@link
+ * #execute} and the methods of {@link Watch}.
  */
-final class ShardedWatch implements Watch {
+final class ShardedWatch implements Watch, Executor {
+  /** The interval at which the watch judges its caller, and looks whether progress is due. */
+  static final Duration TICK = Duration.ofMillis(500);
+
+  /** The longest time in which no replica serves some keys of an open watch. */
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  /** The size of the changes that are fetched ahead from other nodes, over all groups. */
+  private static final int AHEAD_BYTES = 512 << 10;
+
+  private static final int AHEAD_BYTES_PER_GROUP_LEAST = 16 << 10;
+
   final ShardGroups groups;
-  final ScheduledExecutorService watching;
   final WatchQuery query;
-  final WatchPermit permit;
+  final WatchSight sight;
+  private final ScheduledExecutorService watching;
   private final Watcher watcher;
   private final List<WatchedStay> stays = new ArrayList<>();
-  private int unopened; // of the stays with which the watch begins
-  private int unlisted; // of those that still tell the keys as they were at the beginning
-  private long openedAt;
+  private final Map<Move, ResumeToken.Departure> departures = new HashMap<>();
+  private @Nullable WatchOpening opening;
+  private boolean divided;
+  private boolean listing;
+  private boolean awaitsDirectory;
+  private long requests; // for progress
+  private long answered;
+  private long toldNanos = System.nanoTime();
+  private boolean owesPause;
   private boolean ended;
 
   ShardedWatch(
@@ -40,70 +70,274 @@ final class ShardedWatch implements Watch {
     this.groups = groups;
     this.watching = watching;
     this.query = query;
-    this.permit = permit;
     this.watcher = watcher;
+    this.listing = query.initial();
+    this.sight = new WatchSight(permit, query.range(), this::end);
   }
 
   void begin() {
-    unopened = 1;
-    unlisted = 1;
-    new WatchedStay(this, query.range(), true).begin();
+    execute(
+        () -> {
+          opening = new WatchOpening(this, query);
+          opening.begin();
+        });
   }
 
-  /** Begins the parts of a range that belongs to several shards. */
-  void beginApart(List<Part> parts, long startRevision) {
-    if (startRevision > 0) {
-      long now = groups.first().stateMachine().view().revision();
-      end(new WatchSignal.Compacted(startRevision, now + 1));
-      return;
+  /** Runs a step on the thread of the watches, unless the watch has ended by then. */
+  @Override
+  public void execute(Runnable step) {
+    after(Duration.ZERO, step);
+  }
+
+  void after(Duration time, Runnable step) {
+    try {
+      var _ = watching.schedule(() -> run(step), time.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException stopped) {
+      // The node is about to exit, which closes the connections of all watchers.
+      assert watching.isShutdown();
     }
-    unopened += parts.size() - 1;
-    unlisted += parts.size() - 1;
-    for (Part part : parts) {
-      part.ranges().forEach(range -> new WatchedStay(this, range, true).begin());
+  }
+
+  private void run(Runnable step) {
+    try {
+      if (!ended) {
+        step.run();
+        pause();
+      }
+    } catch (RuntimeException fault) {
+      groups.first().watches().failed(fault);
+      end(new WatchSignal.Failed());
+    } catch (Error fault) { // the executor would hide it
+      Thread thread = Thread.currentThread();
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, fault);
     }
   }
 
-  boolean hasEnded() {
-    return ended;
+  /** Runs a step once this node has applied all that the first group has acknowledged. */
+  void withNewestTable(Runnable step) {
+    var _ =
+        groups
+            .first()
+            .readGate()
+            .whenReadable(ReadConsistency.LINEARIZABLE)
+            .whenComplete(
+                (reached, fault) -> {
+                  Refusal why = fault == null ? reached.refusal() : Refusal.NO_LEADER;
+                  execute(why == null ? step : () -> end(new WatchSignal.Refused(why)));
+                });
   }
 
-  void add(WatchedStay stay) {
-    stays.add(stay);
+  /** Returns whether this node knows that revision of the directory. If not, it catches up. */
+  boolean knows(long directoryRevision) {
+    boolean knows = groups.first().stateMachine().directory().revision() >= directoryRevision;
+    if (!knows && !awaitsDirectory) {
+      awaitsDirectory = true;
+      withNewestTable(
+          () -> {
+            awaitsDirectory = false;
+            drain();
+          });
+    }
+    return knows;
+  }
+
+  Duration patience() {
+    return opening == null ? PATIENCE : groups.first().commit().deadline();
+  }
+
+  int bytesPerGroup() {
+    return Math.max(AHEAD_BYTES_PER_GROUP_LEAST, AHEAD_BYTES / Math.max(1, stays.size()));
+  }
+
+  List<WatchedStay> stays() {
+    return stays;
+  }
+
+  void add(ResumeToken.Mark start, boolean isUnproven) {
+    if (start.shard() != 0) {
+      divide();
+    }
+    if (!ended) {
+      WatchedStay stay = new WatchedStay(this, start, isUnproven);
+      stays.add(stay);
+      stay.begin();
+    }
   }
 
   void remove(WatchedStay stay) {
+    stay.cancel();
     stays.remove(stay);
   }
 
-  /** Goes on with a part of the keys, which have left the group where they were watched. */
-  void follow(KeyRange range, Move move) {
-    new WatchedStay(this, range, false).follow(move);
+  /** Takes over the checks that the first group's hub makes while it serves the watch alone. */
+  void divide() {
+    if (!divided) {
+      divided = true;
+      check();
+      after(TICK, this::tick);
+    }
+  }
+
+  boolean isDivided() {
+    return divided;
+  }
+
+  private void check() {
+    Refusal obstacle = groups.first().watches().obstacle();
+    if (obstacle == null) {
+      sight.judge();
+    } else {
+      end(new WatchSignal.Refused(obstacle));
+    }
+  }
+
+  private void tick() {
+    after(TICK, this::tick);
+    check();
+    if (!isOpen() || listing) {
+      return;
+    }
+    if (departures.isEmpty() && stays.stream().allMatch(WatchedStay::awaitsKeys)) {
+      end(WatchSignal.Compacted.OVER_SHARDS); // the token has left out a group
+    } else if (Duration.ofNanos(System.nanoTime() - toldNanos).compareTo(query.progressInterval())
+            >= 0
+        && stays.stream().noneMatch(WatchedStay::isUnproven)
+        && isReady()) {
+      tell(new WatchSignal.Progress(revision()), null);
+    }
+  }
+
+  void began() {
+    if (opening != null) {
+      opening.began();
+    }
+  }
+
+  void open() {
+    opening = null;
+    tell(new WatchSignal.Opened(revision()), null);
+    if (divided) {
+      ready();
+    }
+  }
+
+  boolean isOpen() {
+    return opening == null && !ended;
+  }
+
+  /** Returns whether initial keys are still missing. All changes wait for them. */
+  boolean isListing() {
+    return listing;
   }
 
   boolean isReady() {
     return watcher.isReady();
   }
 
-  void pause() {
-    watcher.pause();
-  }
-
-  /** Tells the watcher once all parts have begun. */
-  void opened(long revision) {
-    openedAt = Math.max(openedAt, revision);
-    unopened--;
-    if (unopened == 0) {
-      watcher.next(new WatchSignal.Opened(openedAt));
+  void list(WatchSignal.Initial part) {
+    listing = stays.stream().anyMatch(WatchedStay::isListing);
+    List<KeyEntry> shown = divided ? sight.filter(part.entries(), KeyEntry::key) : part.entries();
+    if (!listing || !shown.isEmpty()) {
+      tell(new WatchSignal.Initial(revision(), shown, !listing), null);
+    }
+    if (!listing && divided) {
+      ready();
     }
   }
 
-  void tell(WatchSignal signal) {
-    if (signal instanceof WatchSignal.Initial(long revision, var entries, boolean last)) {
-      unlisted -= last ? 1 : 0;
-      watcher.next(new WatchSignal.Initial(revision, entries, last && unlisted == 0));
-    } else {
+  void changed(WatchedStay from, WatchSignal.Changed changed) {
+    List<KeyChange> shown =
+        divided ? sight.filter(changed.shown(), KeyChange::key) : changed.shown();
+    if (!shown.isEmpty()) {
+      tell(divided ? new WatchSignal.Changed(changed.of(), shown) : changed, from);
+    }
+  }
+
+  long requests() {
+    return requests;
+  }
+
+  /** Reports the progress if all groups have answered a request for it. */
+  void progressed() {
+    long all =
+        answered < requests && departures.isEmpty()
+            ? stays.stream().mapToLong(WatchedStay::answered).min().orElse(0)
+            : 0;
+    if (all > answered || !divided) {
+      answered = Math.max(answered, all);
+      tell(new WatchSignal.Progress(revision()), null);
+    }
+  }
+
+  /** Returns the revision up to which the watcher has the changes of all groups. */
+  private long revision() {
+    return LongStream.concat(
+            stays.stream().mapToLong(stay -> stay.mark().revision()),
+            departures.values().stream().mapToLong(ResumeToken.Departure::revision))
+        .min()
+        .orElse(0);
+  }
+
+  void depart(ResumeToken.Departure departure) {
+    departures.put(departure.move(), departure);
+    divide();
+    ready(); // the target may wait at the arrival already
+    execute(() -> Pursuit.begin(this, departure.move()));
+  }
+
+  boolean awaits(Move move) {
+    return departures.containsKey(move);
+  }
+
+  /** Ends a move, and returns true, if the watcher has all changes from before it. */
+  boolean arrive(Move move) {
+    boolean hasLeft = departures.remove(move) != null;
+    if (hasLeft) {
+      execute(this::progressed);
+    }
+    return hasLeft;
+  }
+
+  private void tell(WatchSignal signal, @Nullable WatchedStay from) {
+    if (ended) {
+      return;
+    }
+    owesPause = true;
+    if (divided) {
+      toldNanos = System.nanoTime();
+    }
+    if (stays.size() == 1 && departures.isEmpty()) {
       watcher.next(signal);
+      return;
+    }
+    List<ResumeToken.Mark> marks = new ArrayList<>(stays.size());
+    stays.forEach(stay -> marks.add(stay.equals(from) ? 0 : marks.size(), stay.mark()));
+    watcher.next(signal, new ResumeToken(marks, List.copyOf(departures.values())));
+  }
+
+  void pause() {
+    if (owesPause && !ended) {
+      owesPause = false;
+      watcher.pause();
+    }
+  }
+
+  /** Passes on waiting notes. The groups take turns, so that a busy one starves no other. */
+  private void drain() {
+    Collections.rotate(stays, 1);
+    List<WatchedStay> busy = new ArrayList<>(stays);
+    while (!busy.isEmpty()) {
+      busy.removeIf(stay -> !stay.step());
+    }
+    stays.forEach(WatchedStay::ready);
+  }
+
+  /** Handles the end of a stay that no replica can serve. */
+  void failed(WatchSignal.Ended why) {
+    if (opening == null) {
+      end(why);
+    } else {
+      opening.failed(why);
     }
   }
 
@@ -116,22 +350,25 @@ final class ShardedWatch implements Watch {
 
   private void stop() {
     ended = true;
-    stays.forEach(WatchedStay::cancel);
-    stays.clear();
+    List.copyOf(stays).forEach(this::remove);
   }
 
   @Override
   public void ready() {
-    watching.execute(() -> List.copyOf(stays).forEach(WatchedStay::ready));
+    execute(this::drain);
   }
 
   @Override
   public void askProgress() {
-    watching.execute(() -> List.copyOf(stays).forEach(WatchedStay::askProgress));
+    execute(
+        () -> {
+          requests++;
+          stays.forEach(WatchedStay::askProgress);
+        });
   }
 
   @Override
   public void cancel() {
-    watching.execute(this::stop);
+    execute(this::stop);
   }
 }

@@ -5,6 +5,7 @@ import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.Watcher;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.domain.key.KeyRange;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** The watches of all groups as one. Without shards they are those of the first group. */
@@ -25,7 +26,12 @@ public final class ShardedWatches implements PermittedWatches {
   @Override
   public Watch open(WatchQuery query, WatchPermit permit, Watcher watcher) {
     ShardedWatch watch = new ShardedWatch(groups, watching, query, permit, watcher);
-    watching.execute(watch::begin);
+    watch.begin();
     return watch;
+  }
+
+  @Override
+  public boolean isInOneShard(KeyRange range) {
+    return groups.map().isInOneGroup(range);
   }
 }

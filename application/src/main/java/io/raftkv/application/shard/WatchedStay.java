@@ -1,227 +1,234 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.Watch;
+import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
-import io.raftkv.application.api.Watcher;
-import io.raftkv.application.group.Group;
+import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.WatchReply.Note;
 import io.raftkv.application.visit.WatchVisit;
 import io.raftkv.application.watch.WatchPermit;
-import io.raftkv.domain.key.Key;
-import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Move;
-import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.state.Changes;
-import io.raftkv.domain.state.KeyChange;
-import io.raftkv.domain.state.MoveJournal;
-import io.raftkv.domain.state.Territory;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a watch that one group serves, while its keys stay there. Once some of them have
- * left, and the group has told all changes from before, the watch follows these keys.
+ * The part of a watch that one group serves, from the arrival of the first watched keys until the
+ * last ones leave. If its replica fails, the stay goes on at another one.
  */
-final class WatchedStay implements Watcher, WatchPermit {
-  private static final Duration PAUSE = Duration.ofMillis(5);
+final class WatchedStay implements Feed.Reader, ReplicaSearch.Seeker {
+  /** The position of a stay that begins with the group's next change. */
+  static final long NOW = -1;
 
-  /** The longest time in which no group serves the keys of a watch that goes on. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  /** The longest time between two positions. An older one may soon be outside the history. */
+  private static final Duration FRESH = Duration.ofSeconds(2);
 
+  final long group;
   private final ShardedWatch whole;
-  private final WatchPermit permit;
-  private final boolean isFirst;
-  private final long endNanos = System.nanoTime() + PATIENCE.toNanos();
-  private KeyRanges here;
-  private final KeyRange range;
-  private @Nullable Watch watch;
-  private @Nullable MoveJournal journal;
-  private long place; // in the journal: departures up to here have been followed
-  private boolean isNarrower; // than when the caller was judged
-  private final long startRevision;
-
-  WatchedStay(ShardedWatch whole, KeyRange range, boolean isFirst) {
-    this(whole, range, isFirst, whole.query.startRevision());
-  }
+  private final ReplicaSearch search;
+  private final Deque<Note> notes = new ArrayDeque<>();
+  private @Nullable Feed feed;
+  private @Nullable KeyRanges firstHeld;
+  private long position; // the watcher has everything up to this revision
+  private int told; // and so many changes of the next one
+  private boolean isUnproven;
+  private boolean isListing;
+  private boolean isFed;
+  private long answered;
+  private boolean ended;
 
   /**
-   * Creates a part that has not begun.
+   * Creates a stay that has not begun.
    *
-   * @param isFirst whether the watch begins with it
-   * @param startRevision the first revision to report; 0 for the next one
+   * @param isUnproven whether the position is a plain revision, which may be that of another group
    */
-  WatchedStay(ShardedWatch whole, KeyRange range, boolean isFirst, long startRevision) {
-    this.startRevision = startRevision;
+  WatchedStay(ShardedWatch whole, ResumeToken.Mark start, boolean isUnproven) {
     this.whole = whole;
-    this.permit = whole.permit.another();
-    this.range = range;
-    this.here = KeyRanges.of(List.of(range));
-    this.isFirst = isFirst;
+    this.group = start.shard();
+    this.position = start.revision();
+    this.told = start.told();
+    this.isUnproven = isUnproven;
+    this.isListing = position == NOW && whole.query.initial();
+    this.search = new ReplicaSearch(whole, group, this);
   }
 
-  /** Begins at the group that serves the keys, as soon as there is one. */
   void begin() {
-    if (whole.hasEnded()) {
-      return;
-    }
-    List<Part> parts = Part.of(List.of(range), whole.groups.map());
-    if (parts.size() > 1) {
-      whole.beginApart(parts, startRevision);
-      return;
-    }
-    DistantPlace elsewhere = null;
-    for (Place place : Part.places(parts.getFirst().shard(), whole.groups)) {
-      switch (place) {
-        case DistantPlace distant -> elsewhere = distant;
-        case LocalPlace(var _, long _, Group group) -> {
-          Territory territory = group.stateMachine().territory();
-          long now = territory.journal().position(); // read first: the keys may leave any moment
-          if (territory.holds(List.of(range))) {
-            begin(group, territory.journal(), now);
-            return;
-          }
-        }
-      }
-    }
-    if (elsewhere == null) {
-      later(this::begin);
-    } else {
-      begin(elsewhere, startRevision, null);
-    }
+    search.next();
   }
 
-  /** Lets another node watch the keys, wherever they go from there. */
-  private void begin(DistantPlace place, long from, @Nullable Move arrival) {
-    whole.add(this);
-    DistantWatch distant =
-        new DistantWatch(this, whole.watching, place, new WatchVisit.Watch(query(from), arrival));
-    watch = distant;
-    distant.open();
+  ResumeToken.Mark mark() {
+    return new ResumeToken.Mark(group, position, told);
   }
 
-  /** Goes on after this revision, since the node that watched the keys is gone. */
-  void resume(long revision) {
-    whole.remove(this);
-    new WatchedStay(whole, range, false, revision + 1).begin();
+  /** Returns the watched keys that the group had at the start; null until the stay has begun. */
+  @Nullable KeyRanges firstHeld() {
+    return firstHeld;
   }
 
-  /** Ends the whole watch, because this part of it cannot go on. */
-  void end(WatchSignal.Ended why) {
-    whole.end(why);
+  boolean isListing() {
+    return isListing;
   }
 
-  private void begin(Group group, MoveJournal moves, long now) {
-    long from = startRevision;
-    long since = moves.since(range);
-    if (from > 0 && from <= since) {
-      whole.end(new WatchSignal.Compacted(from, since + 1));
-    } else {
-      open(group, now, from);
-    }
+  /** Returns whether the group has yet to show that it has reached the start. */
+  boolean isUnproven() {
+    return isUnproven;
   }
 
-  /** Goes on at the group to which the keys have moved, as soon as this node knows that. */
-  void follow(Move move) {
-    if (whole.hasEnded()) {
-      return;
-    }
-    Shard shard = whole.groups.map().find(move.shard());
-    Place target =
-        Part.place(shard == null ? 0 : move.back() ? shard.partner() : shard.id(), whole.groups);
-    switch (target) {
-      case DistantPlace distant -> begin(distant, 0, move);
-      case LocalPlace(var _, long _, Group group) -> {
-        MoveJournal.Entry arrival = group.stateMachine().territory().journal().arrival(move, range);
-        if (arrival != null) {
-          open(group, arrival.position(), arrival.revision() + 1);
-        } else {
-          later(() -> follow(move));
-        }
-      }
-    }
+  /** Returns whether keys have come whose earlier changes the watcher lacks. */
+  boolean awaitsKeys() {
+    return notes.peek() instanceof Note.Came;
   }
 
-  private void later(Runnable again) {
-    if (System.nanoTime() - endNanos > 0) {
-      whole.end(new WatchSignal.Compacted(0, 0)); // this node has lost their track
-    } else {
-      var _ = whole.watching.schedule(again, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-    }
+  /** Returns the last request for progress that the stay has answered. */
+  long answered() {
+    return answered;
   }
 
-  private void open(Group group, long position, long from) {
-    journal = group.stateMachine().territory().journal();
-    place = position;
-    whole.add(this);
-    watch = group.watches().open(query(from), this, this);
-  }
-
-  private WatchQuery query(long from) {
-    WatchQuery query = whole.query;
+  private WatchQuery query() {
+    WatchQuery asked = whole.query;
+    Duration interval = asked.progressInterval();
     return new WatchQuery(
-        range,
-        query.kinds(),
-        from,
-        isFirst ? query.told() : 0,
-        isFirst && query.initial(),
-        query.progressInterval());
-  }
-
-  void cancel() {
-    if (watch != null) {
-      watch.cancel();
-    }
-  }
-
-  void ready() {
-    if (watch != null) {
-      watch.ready();
-    }
-  }
-
-  void askProgress() {
-    if (watch != null) {
-      watch.askProgress();
-    }
+        asked.range(),
+        asked.kinds(),
+        position + 1,
+        told,
+        isListing,
+        whole.isDivided() && interval.compareTo(FRESH) > 0 ? FRESH : interval);
   }
 
   @Override
-  public boolean isCurrent() {
-    return !isNarrower && permit.isCurrent();
-  }
-
-  /** Called whenever keys have come or gone, too. */
-  @Override
-  public Verdict judge(KeyRange asked) {
-    isNarrower = false;
-    if (departure() != null) {
-      askProgress();
-    }
-    Verdict verdict = permit.judge(asked);
-    return verdict instanceof Verdict.Visible(List<KeyRange> ranges)
-        ? new Verdict.Visible(
-            ranges.stream().flatMap(visible -> here.intersect(visible).stream()).toList())
-        : verdict;
-  }
-
-  /** Returns the next departure of keys that is to be followed; null if there is none. */
-  private MoveJournal.@Nullable Entry departure() {
-    MoveJournal moves = journal;
-    if (moves == null || moves.position() == place) {
-      return null; // as for nearly every change
-    }
-    long now = moves.position();
-    MoveJournal.Entry next = moves.departure(place, range);
-    place = next == null ? now : place;
-    return next;
+  public boolean seeks() {
+    return !ended;
   }
 
   @Override
-  public boolean isReady() {
-    return whole.isReady();
+  public void askHere(LocalPlace place) {
+    WatchPermit permit = group == 0 ? whole.sight.permit() : WatchPermit.FULL;
+    LocalFeed local = new LocalFeed(place, whole, query(), isUnproven, permit, this);
+    feed = local;
+    local.open();
+  }
+
+  @Override
+  public void askThere(Function<WatchVisit, CompletableFuture<VisitReply>> node) {
+    DistantFeed distant = new DistantFeed(whole, node, this);
+    feed = distant;
+    distant.open(query(), isUnproven);
+  }
+
+  @Override
+  public void giveUp(WatchSignal.Ended why) {
+    whole.failed(
+        why instanceof WatchSignal.Compacted(long resume, long oldest)
+                && resume > 0
+                && whole.isDivided()
+            ? new WatchSignal.Compacted(position + 1, oldest)
+            : why);
+  }
+
+  @Override
+  public boolean hasRoom() {
+    return notes.isEmpty() && (whole.isDivided() || whole.isReady());
+  }
+
+  @Override
+  public void take(Note note) {
+    switch (note) {
+      case Note.Began(long revision, KeyRanges held) -> {
+        search.found();
+        isFed = true;
+        position = revision;
+        firstHeld = held;
+        askProgress();
+        whole.began();
+      }
+      case Note.Told(WatchSignal.Ended why) -> {
+        dropFeed();
+        // Without the first group this node serves nobody. Initial keys have no position.
+        if (group == 0 || (isListing && position != NOW)) {
+          giveUp(why);
+        } else {
+          search.failed(why);
+        }
+      }
+      default -> {
+        if (note instanceof Note.Reached && notes.peekLast() instanceof Note.Reached) {
+          notes.removeLast();
+        }
+        if (!notes.isEmpty() || !pass(note)) {
+          notes.add(note);
+        }
+      }
+    }
+  }
+
+  /** Passes on the first waiting note, and returns whether that was possible. */
+  boolean step() {
+    Note first = notes.peek();
+    if (first == null || !pass(first)) {
+      return false;
+    }
+    notes.poll();
+    return true;
+  }
+
+  private boolean pass(Note note) {
+    if (!whole.isOpen()) {
+      return false;
+    }
+    if (note instanceof Note.Judged(long directoryRevision)) {
+      return whole.knows(directoryRevision);
+    }
+    if (note instanceof Note.Told && whole.isDivided() && !whole.isReady()) {
+      return false;
+    }
+    if (note instanceof Note.Told(WatchSignal.Initial part)) {
+      isListing = !part.last();
+      whole.list(part);
+      return true;
+    }
+    return !whole.isListing() && passChange(note);
+  }
+
+  private boolean passChange(Note note) {
+    switch (note) {
+      case Note.Told(WatchSignal.Changed changed) -> {
+        reach(changed.of().revision());
+        whole.changed(this, changed);
+      }
+      case Note.Reached(long revision, long request) -> {
+        reach(revision);
+        answered = Math.max(answered, request);
+        whole.progressed();
+      }
+      case Note.Came(Move move, long revision) -> {
+        if (!whole.arrive(move)) {
+          return false;
+        }
+        reach(revision);
+      }
+      case Note.Left(Move move, long revision, boolean last) -> {
+        reach(revision);
+        if (last) {
+          whole.remove(this);
+        }
+        whole.depart(new ResumeToken.Departure(move, revision - 1));
+      }
+      default -> throw new IllegalStateException("a note out of turn: " + note.getClass());
+    }
+    return true;
+  }
+
+  private void reach(long revision) {
+    isUnproven = false;
+    if (revision > position) {
+      position = revision;
+      told = 0;
+    }
   }
 
   @Override
@@ -229,64 +236,30 @@ final class WatchedStay implements Watcher, WatchPermit {
     whole.pause();
   }
 
-  @Override
-  public void next(WatchSignal signal) {
-    if (whole.hasEnded() || here.isEmpty()) {
-      return;
-    }
-    switch (signal) {
-      case WatchSignal.Opened(long revision) -> {
-        if (isFirst) {
-          whole.opened(revision);
-        }
-      }
-      case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> {
-        if (departure() == null) {
-          whole.tell(signal);
-          return;
-        }
-        List<KeyChange> own = ofThisStay(of, shown);
-        if (!own.isEmpty()) {
-          whole.tell(new WatchSignal.Changed(of, own));
-        }
-      }
-      case WatchSignal.Progress(long revision) -> {
-        followDeparted(revision);
-        whole.tell(signal);
-      }
-      case WatchSignal.Initial _ -> whole.tell(signal);
-      case WatchSignal.Ended why -> whole.end(why);
+  void ready() {
+    if (feed != null && notes.isEmpty()) {
+      feed.ready();
     }
   }
 
-  /** Leaves out the changes of keys that have left, and have come back since. */
-  private List<KeyChange> ofThisStay(Changes of, List<KeyChange> shown) {
-    return shown.stream().filter(change -> isOfThisStay(change.key(), of.revision())).toList();
+  /** Passes on the watcher's last request for progress, unless it is answered. */
+  void askProgress() {
+    if (feed != null && isFed && answered < whole.requests()) {
+      feed.askProgress(whole.requests());
+    }
   }
 
-  private boolean isOfThisStay(Key key, long revision) {
-    MoveJournal.Entry left = journal == null ? null : journal.departure(place, KeyRange.of(key));
-    return left == null || revision <= left.revision();
+  void cancel() {
+    ended = true;
+    dropFeed();
   }
 
-  /** Follows the keys that have left, if their group has told everything up to the revision. */
-  private void followDeparted(long told) {
-    MoveJournal.Entry left = departure();
-    while (left != null && left.revision() <= told) {
-      List<KeyRange> gone = here.intersect(left.range());
-      here = here.without(left.range());
-      place = left.position();
-      isNarrower = true;
-      for (KeyRange part : gone) {
-        whole.follow(part, left.move());
-      }
-      left = departure();
+  private void dropFeed() {
+    if (feed != null) {
+      feed.cancel();
     }
-    if (here.isEmpty()) {
-      whole.remove(this);
-      cancel();
-    } else if (left != null) {
-      whole.watching.execute(this::askProgress);
-    }
+    feed = null;
+    isFed = false;
+    notes.clear();
   }
 }

@@ -1,65 +1,62 @@
 package io.raftkv.application.visit;
 
 import io.raftkv.application.api.WatchSignal;
-import io.raftkv.domain.state.Changes;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Move;
 import io.raftkv.domain.state.KeyChange;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The answer to a {@link WatchVisit}. */
 public sealed interface WatchReply extends VisitReply {
-  /**
-   * Passes on signals of a watch.
-   *
-   * @param watch the id of the watch at the node that answers
-   */
-  record Signals(long watch, List<Signal> signals) implements WatchReply {
+  /** Passes on the next notes of a watch. */
+  record Notes(List<Note> notes) implements WatchReply {
     /** Keeps its own copy of the list. */
-    public Signals {
-      signals = List.copyOf(signals);
+    public Notes {
+      notes = List.copyOf(notes);
     }
   }
 
-  /** A signal of a watch. */
-  sealed interface Signal {
+  /**
+   * Tells when keys have arrived. A revision that the replica does not know is 0.
+   *
+   * @param since the revision from which on the group has had keys of the range without a break
+   */
+  record Arrived(long revision, long since) implements WatchReply {}
+
+  /** A report from the watch of one group. */
+  sealed interface Note {
+    /** The watch begins after this revision, at which the group served these keys of the range. */
+    record Began(long revision, KeyRanges held) implements Note {}
+
     /**
-     * Passes on a {@link WatchSignal.Changed}.
-     *
-     * @param shown the positions of the changes that the watcher is to see
+     * Initial keys, changes, or the end. Between nodes, changes take the form of {@link Piece}s.
      */
-    record Changed(Changes of, List<Integer> shown) implements Signal {
-      /** Keeps its own copy of the list. */
-      public Changed {
-        shown = List.copyOf(shown);
-      }
-    }
+    record Told(WatchSignal signal) implements Note {}
 
-    /** Passes on any other signal. */
-    record Other(WatchSignal signal) implements Signal {}
+    /**
+     * Everything up to the revision has been reported.
+     *
+     * @param request the last request for progress that this note answers
+     */
+    record Reached(long revision, long request) implements Note {}
 
-    /** Returns the signal in the form for other nodes. */
-    static Signal of(WatchSignal signal) {
-      if (!(signal instanceof WatchSignal.Changed(Changes of, List<KeyChange> shown))) {
-        return new Other(signal);
-      }
-      List<Integer> positions = new ArrayList<>();
-      int from = 0;
-      for (KeyChange change : shown) { // both lists have the same order
-        while (!of.changes().get(from).key().equals(change.key())) {
-          from++;
-        }
-        positions.add(from);
-      }
-      return new Changed(of, positions);
-    }
+    /** Keys of the range have come to the group. */
+    record Came(Move move, long revision) implements Note {}
 
-    /** Returns the signal as watchers know it. */
-    default WatchSignal get() {
-      return switch (this) {
-        case Changed(Changes of, List<Integer> shown) ->
-            new WatchSignal.Changed(of, shown.stream().map(of.changes()::get).toList());
-        case Other(WatchSignal signal) -> signal;
-      };
-    }
+    /**
+     * Keys of the range have left the group.
+     *
+     * @param last whether none remains
+     */
+    record Left(Move move, long revision, boolean last) implements Note {}
+
+    /** The following notes must be judged by this revision of the directory, or by a later one. */
+    record Judged(long directoryRevision) implements Note {}
+
+    /** One change of a revision. All changes together may be too large for a message. */
+    record Piece(KeyChange change, boolean shown) implements Note {}
+
+    /** The revision to which the pieces before this note belong. */
+    record Whole(long revision, long index, long term, long atMillis) implements Note {}
   }
 }

@@ -1,29 +1,33 @@
 package io.raftkv.application.visit;
 
 import io.raftkv.application.api.WatchQuery;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Move;
-import org.jspecify.annotations.Nullable;
 
 /** A question about a watch that the other node keeps for a client of this one. */
 public sealed interface WatchVisit extends Visit.Question {
   /**
-   * Asks for a watch of keys.
+   * Opens a watch of one group, and asks for its first notes.
    *
-   * @param arrival the move with which the keys came, after which the watch goes on; null if it
-   *     begins
+   * @param watch a random id
+   * @param needsAll whether the group must have had all keys of the range before the start revision
    */
-  record Watch(WatchQuery query, @Nullable Move arrival) implements WatchVisit {}
+  record Open(long watch, WatchQuery query, boolean needsAll) implements WatchVisit {}
 
   /**
-   * Asks for the next signals of a watch, and waits for a while if there are none.
+   * Asks for the next notes, and waits for a while if there are none. No note is sent twice: if an
+   * answer is lost, the asking node opens another watch.
    *
-   * @param received the number of signals that have arrived so far, and need not come again
+   * @param bytes the size at which the answer is full
    */
-  record Listen(long watch, long received) implements WatchVisit {}
+  record Listen(long watch, int bytes) implements WatchVisit {}
 
-  /** Asks a watch to report its progress. */
-  record AskProgress(long watch) implements WatchVisit {}
+  /** Asks a watch to report its progress, with the number of this request. */
+  record AskProgress(long watch, long request) implements WatchVisit {}
 
   /** Ends a watch. */
   record Unwatch(long watch) implements WatchVisit {}
+
+  /** Asks when a move has brought keys of the range to the group. */
+  record AskArrival(Move move, KeyRange range) implements WatchVisit {}
 }

@@ -4,6 +4,8 @@ import io.raftkv.application.api.Watch;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.Watcher;
 import io.raftkv.application.api.Watches;
+import io.raftkv.domain.key.KeyRange;
+import java.util.function.Supplier;
 
 /** Opens watches for callers who may not see all keys. Thread-safe. */
 @FunctionalInterface
@@ -14,5 +16,20 @@ public interface PermittedWatches extends Watches {
   @Override
   default Watch open(WatchQuery query, Watcher watcher) {
     return open(query, WatchPermit.FULL, watcher);
+  }
+
+  /** Returns the watches of one caller. Each watch gets a permit of its own. */
+  default Watches under(Supplier<WatchPermit> permits) {
+    return new Watches() {
+      @Override
+      public Watch open(WatchQuery query, Watcher watcher) {
+        return PermittedWatches.this.open(query, permits.get(), watcher);
+      }
+
+      @Override
+      public boolean isInOneShard(KeyRange range) {
+        return PermittedWatches.this.isInOneShard(range);
+      }
+    };
   }
 }

@@ -9,6 +9,7 @@ import io.raftkv.application.api.Watcher;
 import io.raftkv.application.service.ReadGate;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,8 @@ public final class WatchHub implements PermittedWatches {
   private final BooleanSupplier open;
   private final ScheduledExecutorService executor;
   private final AtomicBoolean woken = new AtomicBoolean();
+  private final WatchObserver observer;
+  private volatile @Nullable Future<?> ticks;
   private volatile boolean stopping;
   private long knownMoves; // apply thread only
 
@@ -61,13 +64,14 @@ public final class WatchHub implements PermittedWatches {
     this.stateMachine = stateMachine;
     this.loop = new WatchLoop(stateMachine, this::execute, observer, nanoTime);
     this.gate = gate;
+    this.observer = observer;
     this.open = open;
     this.executor = executor;
   }
 
   /** Starts to check the watches at intervals, even while nothing is published. */
   public void start() {
-    var _ =
+    ticks =
         executor.scheduleWithFixedDelay(
             () -> run(this::tick), TICK.toMillis(), TICK.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -75,7 +79,24 @@ public final class WatchHub implements PermittedWatches {
   /** Ends all watches, so that their clients go to another node, and opens no more. */
   public void stop() {
     stopping = true;
+    Future<?> started = ticks;
+    if (started != null) {
+      started.cancel(false); // the executor would keep the state of a closed group in memory
+    }
     execute(() -> loop.endAll(new WatchSignal.Refused(Refusal.SHUTTING_DOWN)));
+  }
+
+  /** Returns why the hub serves no watches now; null while it serves. */
+  public @Nullable Refusal obstacle() {
+    if (stopping || !open.getAsBoolean()) {
+      return stopping ? Refusal.SHUTTING_DOWN : Refusal.RECOVERING;
+    }
+    return gate.whenReadable(ReadConsistency.STALE).join().refusal(); // known at once
+  }
+
+  /** Reports the fault of a watch that runs outside the hub. */
+  public void failed(RuntimeException fault) {
+    observer.failed(fault);
   }
 
   /** Returns the number of watches. */
@@ -114,6 +135,8 @@ public final class WatchHub implements PermittedWatches {
     Subscription subscription = new Subscription(query, permit, watcher);
     if (stopping || !open.getAsBoolean()) {
       begin(subscription, stopping ? Refusal.SHUTTING_DOWN : Refusal.RECOVERING);
+    } else if (query.resume() != null) { // from a store with shards
+      execute(() -> loop.end(subscription, WatchSignal.Compacted.OVER_SHARDS));
     } else if (loop.count() >= WATCHES_MAX) {
       begin(subscription, Refusal.OVERLOADED);
     } else {

@@ -114,7 +114,7 @@ final class WatchLoop {
       Changes changes = history.at(dispatched + 1);
       long next = history.afterLeap(dispatched + 1);
       if (changes == null && next > dispatched + 1) {
-        dispatched = next - 1;
+        dispatched = Math.min(next - 1, published); // the rest of a leap may not be applied yet
       } else if (changes == null) { // dropped too early, or skipped by an installed snapshot
         long floor = Math.max(history.floor(), dispatched + 1);
         for (Subscription watch : List.copyOf(all)) {

@@ -1,10 +1,10 @@
 package io.raftkv.domain.state;
 
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Move;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers when ranges of keys came to a group and left it, so that watches can follow their keys
@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * way begins anew. The apply thread writes, any thread reads.
  */
 public final class MoveJournal {
-  /** The number of entries to remember. A watch follows its keys within moments. */
-  private static final int ENTRIES_MAX = 200;
+  /** The number of entries to remember. No watch can be resumed before the oldest. */
+  private static final int ENTRIES_MAX = 1_000;
 
   private volatile Entries entries = new Entries(List.of(), 0, 0);
 
@@ -28,12 +28,25 @@ public final class MoveJournal {
   /**
    * A range that came or left.
    *
-   * @param position the number of the entries up to this one
-   * @param revision the group's last revision before that moment
+   * @param revision the revision of the move in this group. No key changes at that revision
    */
-  public record Entry(long position, Move move, KeyRange range, boolean came, long revision) {
+  public record Entry(Move move, KeyRange range, boolean came, long revision) {
+    /** Returns the keys that the group serves after this move, given those before. */
+    public KeyRanges after(KeyRanges held) {
+      return came ? with(held) : held.without(range);
+    }
+
+    /** Returns the keys that the group served before this move, given those after. */
+    public KeyRanges before(KeyRanges held) {
+      return came ? held.without(range) : with(held);
+    }
+
+    private KeyRanges with(KeyRanges held) {
+      return held.or(KeyRanges.of(List.of(range)));
+    }
+
     private boolean touches(KeyRange other) {
-      return !range.and(other).isEmpty();
+      return !KeyRanges.of(List.of(range.and(other))).isEmpty();
     }
   }
 
@@ -49,14 +62,14 @@ public final class MoveJournal {
   }
 
   void released(Move move, KeyRange range, long revision) {
-    add(move, range, false, revision);
+    add(move, range, false, revision + 1); // the group leaves the next revision out
   }
 
   private void add(Move move, KeyRange range, boolean came, long revision) {
     Entries before = entries;
     long position = before.count() + 1;
     List<Entry> next = new ArrayList<>(before.latest());
-    next.add(new Entry(position, move, range, came, revision));
+    next.add(new Entry(move, range, came, revision));
     long forgotten = before.forgotten();
     if (next.size() > ENTRIES_MAX) {
       forgotten = next.removeFirst().revision();
@@ -64,35 +77,32 @@ public final class MoveJournal {
     entries = new Entries(List.copyOf(next), position, forgotten);
   }
 
-  /** Returns the first departure of keys of the range after this position; null if all remain. */
-  public @Nullable Entry departure(long position, KeyRange range) {
-    for (Entry entry : entries.latest()) {
-      if (entry.position() > position && !entry.came() && entry.touches(range)) {
-        return entry;
-      }
+  /** Returns the entries about keys of the range after this revision, the oldest first. */
+  public List<Entry> after(long revision, KeyRange range) {
+    List<Entry> latest = entries.latest();
+    if (latest.isEmpty() || latest.getLast().revision() <= revision) {
+      return List.of();
     }
-    return null;
+    return latest.stream()
+        .filter(entry -> entry.revision() > revision && entry.touches(range))
+        .toList();
   }
 
-  /** Returns the arrival of the range with this move; null if this node does not know of it. */
-  public @Nullable Entry arrival(Move move, KeyRange range) {
-    for (Entry entry : entries.latest()) {
-      if (entry.came() && entry.move().equals(move) && entry.touches(range)) {
-        return entry;
-      }
-    }
-    return null;
+  /** Returns the revision of the last entry that was forgotten; 0 if there is none. */
+  public long forgotten() {
+    return entries.forgotten();
   }
 
-  /** Returns the revision after which this group has made all changes of the range. */
-  public long since(KeyRange range) {
-    Entries now = entries;
-    long since = now.forgotten();
-    for (Entry entry : now.latest()) {
-      if (entry.came() && entry.touches(range)) {
-        since = Math.max(since, entry.revision());
-      }
+  /**
+   * Returns the keys that the group served at a revision.
+   *
+   * @param held the keys that the group served at any later moment before this call
+   */
+  public KeyRanges heldAt(long revision, KeyRanges held) {
+    KeyRanges then = held;
+    for (Entry entry : after(revision, KeyRange.ALL).reversed()) {
+      then = entry.before(then);
     }
-    return since;
+    return then;
   }
 }

@@ -3,6 +3,7 @@ package io.raftkv.adapters.http.routes;
 import io.raftkv.adapters.http.call.Call;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
 import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.Watch;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
@@ -82,12 +83,21 @@ final class EventStream implements Watcher {
 
   @Override
   public void next(WatchSignal signal) {
+    send(signal, null);
+  }
+
+  @Override
+  public void next(WatchSignal signal, ResumeToken after) {
+    send(signal, after);
+  }
+
+  private void send(WatchSignal signal, @Nullable ResumeToken after) {
     if (signal instanceof WatchSignal.Ended ended && !started) {
       onIoThread(() -> call.guard(() -> call.fail(RequestFault.of(Problems.of(ended)))));
       return;
     }
     started = true;
-    pending.add(events.of(signal));
+    pending.add(events.of(signal, after));
     if (signal instanceof WatchSignal.Ended) {
       pending.end();
     }

@@ -5,9 +5,11 @@ import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.Remedies;
 import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.duration.GoDuration;
+import io.raftkv.application.edge.ResumeTokens;
 import io.raftkv.application.edge.WatchOperations;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
@@ -29,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The id of an event is its revision. If more events of the same revision follow, the id ends in
  * a dot and the number of the revision's changes up to this one. So a client that reconnects
- * continues exactly after its last event.
+ * continues exactly after its last event. While the keys are in several shards, the id is a resume
+ * token.
  */
 final class Events {
   private final WatchQuery query;
@@ -66,15 +69,15 @@ final class Events {
     }
   }
 
-  /** Returns the events for a signal, in UTF-8. */
-  byte[] of(WatchSignal signal) {
+  /** Returns the events for a signal, in UTF-8. The token is null within one shard. */
+  byte[] of(WatchSignal signal, @Nullable ResumeToken after) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(256);
     switch (signal) {
       // The watch cannot be resumed before all initial values are sent, so this has no id then.
       case WatchSignal.Opened(long revision) ->
-          event(out, "open", query.initial() ? null : idAfter(revision), position(revision));
+          event(out, "open", query.initial() ? null : idAfter(revision, after), position(revision));
       case WatchSignal.Progress(long revision) ->
-          event(out, "progress", idAfter(revision), position(revision));
+          event(out, "progress", idAfter(revision, after), position(revision));
       case WatchSignal.Initial(long revision, List<KeyEntry> entries, boolean last) -> {
         for (KeyEntry entry : entries) {
           event(
@@ -84,10 +87,10 @@ final class Events {
               json -> change(json, KeyChange.Kind.PUT, entry.key(), entry.versioned()));
         }
         if (last) {
-          event(out, "progress", Long.toString(revision), position(revision));
+          event(out, "progress", idAfter(revision, after), position(revision));
         }
       }
-      case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> changed(out, of, shown);
+      case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> changed(out, of, shown, after);
       case WatchSignal.Ended ended -> {
         Problem problem = Problems.of(ended);
         event(
@@ -111,17 +114,27 @@ final class Events {
    * part of the next revision, the id says so. Otherwise a client that reconnects now would get
    * this part again.
    */
-  private String idAfter(long revision) {
+  private String idAfter(long revision, @Nullable ResumeToken after) {
+    if (after != null) {
+      return ResumeTokens.text(after, query.range());
+    }
     return query.told() > 0 && revision == query.startRevision() - 1
         ? query.startRevision() + "." + query.told()
         : Long.toString(revision);
+  }
+
+  private String idWithin(long revision, int told, @Nullable ResumeToken after) {
+    return after == null
+        ? revision + "." + told
+        : ResumeTokens.text(after.partly(told), query.range());
   }
 
   private static Json.Fields position(long revision) {
     return json -> json.writeNumberField("revision", revision);
   }
 
-  private void changed(ByteArrayOutputStream out, Changes of, List<KeyChange> shown) {
+  private void changed(
+      ByteArrayOutputStream out, Changes of, List<KeyChange> shown, @Nullable ResumeToken after) {
     KeyChange last = shown.getLast();
     int position = 0;
     int next = 0;
@@ -129,7 +142,10 @@ final class Events {
       position++;
       if (next < shown.size() && shown.get(next).equals(change)) {
         next++;
-        String id = change.equals(last) ? "" + of.revision() : of.revision() + "." + position;
+        String id =
+            change.equals(last)
+                ? idAfter(of.revision(), after)
+                : idWithin(of.revision(), position, after);
         event(
             out,
             "watch",

@@ -4,7 +4,9 @@ import io.raftkv.adapters.http.call.Call;
 import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.WatchQuery;
+import io.raftkv.application.edge.ResumeTokens;
 import io.raftkv.application.edge.WatchOperations;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyChange;
@@ -57,19 +59,21 @@ final class WatchRoute {
     }
     Set<KeyChange.Kind> kinds = kinds(query.text("operations"));
     boolean initial = query.flag("send_initial_value");
-    Events.Position start = resumed(call);
+    KeyRange range = KeyRange.prefix(prefix);
+    String header = call.requestHeaders().getFirst(LAST_EVENT_ID);
+    String id = header == null ? query.get(LAST_EVENT_PARAMETER) : header;
+    ResumeToken token = id == null ? null : ResumeTokens.parse(id, range);
+    if (token != null) {
+      return new WatchQuery(range, kinds, 0, 0, false, progressInterval(query), token);
+    }
+    Events.Position start = resumed(id);
     if (start == null) {
       start = new Events.Position(startRevision(query.get("start_revision"), initial), 0);
     } else {
       initial = false; // the client already has the initial values
     }
     return new WatchQuery(
-        KeyRange.prefix(prefix),
-        kinds,
-        start.revision(),
-        start.seen(),
-        initial,
-        progressInterval(query));
+        range, kinds, start.revision(), start.seen(), initial, progressInterval(query));
   }
 
   private static Duration progressInterval(Query query) {
@@ -78,9 +82,7 @@ final class WatchRoute {
   }
 
   /** Returns the position after a reconnecting client's last event, or null for a new watch. */
-  private static Events.@Nullable Position resumed(Call call) {
-    String header = call.requestHeaders().getFirst(LAST_EVENT_ID);
-    String id = header == null ? call.query().get(LAST_EVENT_PARAMETER) : header;
+  private static Events.@Nullable Position resumed(@Nullable String id) {
     if (id == null || id.isEmpty()) {
       return null;
     }

@@ -1,0 +1,31 @@
+package io.raftkv.application.problem;
+
+import java.util.Map;
+
+/** The problems of watches over several shards. */
+public final class WatchProblems {
+  private static final Map<String, String> NO_REVISIONS =
+      Map.of("resume_revision", "0", "oldest_revision", "0");
+
+  private WatchProblems() {}
+
+  static Problem compactedOverShards() {
+    return new Problem(
+        Problem.Kind.COMPACTED,
+        "compacted",
+        "the keys are or were in several shards, so a watch can continue only with a resume token,"
+            + " and only while the shards have the changes after it; begin a watch that sends"
+            + " the current keys first",
+        NO_REVISIONS);
+  }
+
+  /** Returns the problem of a client that counts on one order of the revisions of all shards. */
+  public static Problem revisionsGoBack() {
+    return new Problem(
+        Problem.Kind.COMPACTED,
+        "compacted",
+        "the keys are in several shards, whose revisions have no common order; upgrade the client,"
+            + " or set across_shards and resume with resume_token",
+        NO_REVISIONS);
+  }
+}

@@ -1,0 +1,58 @@
+package io.raftkv.application.edge;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.application.api.ResumeToken;
+import io.raftkv.application.api.ResumeToken.Mark;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.Move;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+final class ResumeTokensTest {
+  private static final KeyRange RANGE = KeyRange.of(Key.of("a"));
+  private static final ResumeToken TOKEN =
+      new ResumeToken(
+          List.of(new Mark(0, 1L << 52, 0), new Mark(7, 5, 3)),
+          List.of(new ResumeToken.Departure(new Move(9, true), 17)));
+
+  @Test
+  void aTokenCountsOnlyForItsRange() {
+    String text = ResumeTokens.text(TOKEN, RANGE);
+    assertEquals(TOKEN, ResumeTokens.parse(text, RANGE));
+    assertNull(ResumeTokens.parse(text, KeyRange.of(Key.of("b"))));
+    assertNull(ResumeTokens.parse(text, KeyRange.ALL));
+  }
+
+  @Test
+  void damagedTokensAreRefused() {
+    String text = ResumeTokens.text(TOKEN, RANGE);
+    for (int i = 0; i < text.length() - 1; i++) {
+      assertNull(ResumeTokens.parse(text.substring(0, i), RANGE));
+      char other = text.charAt(i) == '_' ? 'A' : '_';
+      assertNull(ResumeTokens.parse(text.substring(0, i) + other + text.substring(i + 1), RANGE));
+    }
+    assertNull(ResumeTokens.parse(text + "AAAA", RANGE));
+    assertNull(ResumeTokens.parse("w1" + "_".repeat(100), RANGE));
+    assertNull(
+        ResumeTokens.parse(
+            ResumeTokens.text(new ResumeToken(List.of(new Mark(0, -1, 0)), List.of()), RANGE),
+            RANGE));
+  }
+
+  @Test
+  void aShardTakesFewerThanSevenCharacters() {
+    Random random = new Random(1);
+    List<Mark> marks =
+        LongStream.range(0, 200)
+            .mapToObj(id -> new Mark(id, (1L << 45) + random.nextInt(100_000_000), 0))
+            .toList();
+    int length = ResumeTokens.text(new ResumeToken(marks, List.of()), RANGE).length();
+    assertTrue(length < 1_400, length + " characters");
+  }
+}

@@ -1,0 +1,92 @@
+package io.raftkv.client;
+
+import com.google.protobuf.Empty;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * A node at the address that it advertises. From the client's network the address may lead nowhere,
+ * or to another store. So each connection gets calls and credentials only after a health check has
+ * shown the node's tag. Thread-safe.
+ */
+final class DirectNode {
+  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final int DOUBLINGS_MAX = 5;
+
+  /** The standard health check. Only the headers of its answer matter. */
+  private static final MethodDescriptor<Empty, Empty> CHECK =
+      MethodDescriptor.newBuilder(
+              ProtoUtils.marshaller(Empty.getDefaultInstance()),
+              ProtoUtils.marshaller(Empty.getDefaultInstance()))
+          .setType(MethodDescriptor.MethodType.UNARY)
+          .setFullMethodName("grpc.health.v1.Health/Check")
+          .build();
+
+  final Endpoint endpoint;
+  private final ManagedChannel channel;
+  private final String tag;
+  private final AtomicBoolean checking = new AtomicBoolean();
+  private final AtomicBoolean observing = new AtomicBoolean();
+  private final AtomicInteger failures = new AtomicInteger();
+  private volatile boolean usable;
+  private volatile long checkAt = System.nanoTime();
+
+  DirectNode(String address, String tag, ManagedChannel channel) {
+    this.endpoint = new Endpoint(address, -1, channel); // never the client's current endpoint
+    this.channel = channel;
+    this.tag = tag;
+  }
+
+  /** Returns whether the node takes calls now. If not, a check may begin in the background. */
+  boolean isUsable(Executor background) {
+    if (usable) {
+      return channel.getState(false) == ConnectivityState.READY;
+    }
+    if (System.nanoTime() - checkAt >= 0 && checking.compareAndSet(false, true)) {
+      Attempt<Empty, Empty> check =
+          new Attempt<>(
+              endpoint, answer -> checked(tag.equals(endpoint.tag())), fault -> checked(false));
+      background.execute(
+          () -> check.begin(CHECK, Empty.getDefaultInstance(), new Metadata(), CHECK_NANOS));
+    }
+    return false;
+  }
+
+  private void checked(boolean isExpected) {
+    if (isExpected) {
+      failures.set(0);
+      usable = true;
+      if (observing.compareAndSet(false, true)) {
+        channel.notifyWhenStateChanged(
+            ConnectivityState.READY,
+            () -> {
+              observing.set(false);
+              shun();
+            });
+      }
+    } else {
+      failures.incrementAndGet();
+      shun();
+    }
+    checking.set(false);
+  }
+
+  /** Sends no calls to the node until it has passed another check. */
+  void shun() {
+    checkAt = System.nanoTime() + (PAUSE_NANOS << Math.min(failures.get(), DOUBLINGS_MAX));
+    usable = false;
+  }
+
+  /** Closes the connection once its calls have ended. */
+  void retire() {
+    channel.shutdown();
+  }
+}

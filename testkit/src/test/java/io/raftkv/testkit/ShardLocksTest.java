@@ -1,0 +1,76 @@
+package io.raftkv.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.application.api.Leases;
+import io.raftkv.application.api.LockReply;
+import io.raftkv.application.api.Locks;
+import io.raftkv.application.api.Watches;
+import io.raftkv.application.lock.KeyLocks;
+import io.raftkv.application.rooted.Root;
+import io.raftkv.application.shard.ShardedWatches;
+import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Locks and elections at a node that lacks their shard. */
+final class ShardLocksTest extends ShardsTestCase {
+  private static final Key NAME = Key.of("n/job");
+
+  private final Watches watches =
+      new ShardedWatches(asked, asked.watching()).under(() -> WatchPermit.FULL);
+  private final Locks locks = new KeyLocks(store(), watches);
+
+  ShardLocksTest() {
+    super(true);
+  }
+
+  private static CompletableFuture<LockReply<Locks.Acquired>> acquire(Locks at, Key name) {
+    return at.acquire(
+            new Locks.Request(
+                name, Leases.ANY_ID, Duration.ofMinutes(10), Value.of("v"), Locks.UNLIMITED, false))
+        .reply();
+  }
+
+  private static <T> T done(CompletableFuture<LockReply<T>> reply) {
+    await("a reply", reply::isDone);
+    if (reply.join() instanceof LockReply.Done<T>(T result)) {
+      return result;
+    }
+    throw new AssertionError(reply.join());
+  }
+
+  @Test
+  void contendersAndObserversWaitAcrossMoves() throws Exception {
+    long first = split(range("m", "p"));
+    Locks.Contender holder = done(acquire(locks, NAME)).contender();
+    var waiting = acquire(locks, NAME);
+    var observing = locks.awaitChange(NAME, holder.revision(), Locks.UNLIMITED).reply();
+    await("two contenders", () -> done(locks.show(NAME)).contenders().size() == 2);
+    merge(split(range("n", "p")), first);
+    var _ = split(range("m", "o"));
+    assertFalse(waiting.isDone() || observing.isDone());
+
+    assertTrue(done(locks.release(NAME, holder.lease())));
+    Locks.Contender next = done(waiting).contender();
+    assertTrue(next.token() > holder.token());
+    assertEquals(next, done(observing).first());
+  }
+
+  @Test
+  void aQueueInTwoShardsIsRefused() throws Exception {
+    var _ = split(range("n/job/5", "p"));
+    Root root = Root.of(Key.of("n/"));
+    Locks rooted = new KeyLocks(root.over(store()), root.over(watches));
+
+    assertEquals(LockReply.divided(), acquire(locks, NAME).join());
+    assertEquals(LockReply.divided(), acquire(rooted, Key.of("job")).join());
+    assertEquals(LockReply.divided(), locks.proclaim(NAME, 1, Value.of("v")).join());
+    assertTrue(done(acquire(rooted, Key.of("other"))).contender().token() > 0);
+  }
+}

@@ -1,0 +1,291 @@
+package io.raftkv.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.ResumeToken;
+import io.raftkv.application.api.WatchSignal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.visit.Neighbours;
+import io.raftkv.application.visit.Visit;
+import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.WatchReply;
+import io.raftkv.application.visit.WatchVisit;
+import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.state.Retention;
+import io.raftkv.testkit.history.Verdict;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Watches over shards, mostly at a node that has none of them. */
+final class ShardWatchesTest extends ShardsTestCase {
+  private final AtomicInteger answersToLose = new AtomicInteger();
+  private final AtomicLong fetchedBytes = new AtomicLong();
+  private final Queue<Visit.Question> questions = new ConcurrentLinkedQueue<>();
+  private volatile String deadAddress = "";
+  private final LocalShards distant = new LocalShards(groups, this::withFaults);
+
+  private Neighbours withFaults(Neighbours network) {
+    VisitReply lost = new VisitReply.Lost(true, "by the test");
+    return (address, visit, deadline) -> {
+      questions.add(visit.question());
+      return network
+          .ask(address, visit, deadline)
+          .thenApply(
+              reply -> {
+                long bytes = valueBytes(reply);
+                fetchedBytes.addAndGet(bytes);
+                return address.equals(deadAddress)
+                        || (bytes > 0
+                            && answersToLose.getAndUpdate(left -> Math.max(0, left - 1)) > 0)
+                    ? lost
+                    : reply;
+              });
+    };
+  }
+
+  private static long valueBytes(VisitReply reply) {
+    return reply instanceof WatchReply.Notes(var notes)
+        ? notes.stream()
+            .mapToLong(
+                note ->
+                    note instanceof WatchReply.Note.Piece piece
+                        ? piece.change().now().value().size()
+                        : 0)
+            .sum()
+        : 0;
+  }
+
+  @AfterEach
+  void closeDistant() {
+    distant.close();
+  }
+
+  private void write(String key, String value) {
+    assertInstanceOf(WriteReply.Applied.class, put(store(), key, value));
+  }
+
+  private static List<String> sorted(List<String> texts) {
+    return texts.stream().sorted().toList();
+  }
+
+  @Test
+  void withinOneShardRevisionsAreEnough() throws Exception {
+    long id = split(range("m", "p"));
+    write("m", "1");
+    ShardWatcher watcher = new ShardWatcher(range("m", "n")).begin(distant);
+    assertEquals(state(id).view().revision(), watcher.revision);
+    watcher.disconnect();
+    write("m", "2");
+    long next = split(range("m", "o"));
+    write("m", "3");
+    write("n", "1");
+
+    assertEquals(List.of("m=2", "m=3"), watcher.resume(distant).await(2));
+    assertNull(watcher.token);
+    assertEquals(state(next).view().revision(), watcher.revision);
+  }
+
+  @Test
+  void aTokenSurvivesSplitsAndMergesButARevisionDoesNot() throws Exception {
+    long first = split(range("m", "p"));
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(groups);
+    watcher.disconnect();
+    assertNotNull(watcher.token);
+    write("o", "1");
+    long plain = state(first).view().revision();
+    assertEquals(
+        WatchSignal.Compacted.OVER_SHARDS,
+        new ShardWatcher(KeyRange.ALL).open(distant, plain + 1, false, null).ended);
+    long second = split(range("n", "p"));
+    write("o", "2");
+    merge(second, first);
+    write("o", "3");
+    merge(first);
+    long merged = state(0).view().revision();
+    write("o", "4");
+
+    assertEquals(List.of("o=1", "o=2", "o=3", "o=4"), watcher.resume(distant).await(4));
+    assertNull(watcher.token);
+    assertEquals(
+        new WatchSignal.Compacted(plain + 1, merged + 1),
+        new ShardWatcher(KeyRange.ALL).open(distant, plain + 1, false, null).ended);
+  }
+
+  @Test
+  void aTokenWithoutHistoryOrWithoutItsShardIsCompacted() throws Exception {
+    long id = split();
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(distant);
+    watcher.disconnect();
+    state(id).retain(new Retention(2, 1 << 20));
+    for (int i = 0; i < 10; i++) {
+      write("m/a", "" + i);
+    }
+    assertEquals(WatchSignal.Compacted.OVER_SHARDS, watcher.resume(distant).ended);
+    for (long shard : List.of(id, 77L)) {
+      ResumeToken foreign =
+          new ResumeToken(List.of(new ResumeToken.Mark(shard, 9_999, 0)), List.of());
+      assertEquals(
+          WatchSignal.Compacted.OVER_SHARDS,
+          new ShardWatcher(KeyRange.ALL).open(distant, 0, false, foreign).ended);
+    }
+  }
+
+  @Test
+  void aWatchDoesNotWaitForAGroupThatHasNotFormed() {
+    write("m", "1");
+    assertInstanceOf(
+        Outcome.ShardStepDone.class,
+        step(new ShardStep.Add(range("m", "p"), Map.of("n9", "host:9"))));
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(groups);
+    write("m", "2");
+    assertEquals(List.of("m=2"), watcher.await(1));
+    assertEquals(
+        List.of("m=1", "m=2"),
+        new ShardWatcher(range("m", "n")).open(groups, 1, false, null).await(2));
+  }
+
+  @Test
+  void eachInitialKeyComesOnceAndBeforeAllChanges() throws Exception {
+    List<String> keys = List.of("a", "m/a", "z");
+    keys.forEach(key -> write(key, "1"));
+    var _ = split(); // the first group still has a copy
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL);
+    watcher.setReady(false);
+    var _ = watcher.open(distant, 0, true, null);
+    keys.forEach(key -> write(key, "2"));
+    watcher.setReady(true);
+
+    assertEquals(List.of("a=2", "m/a=2", "z=2"), sorted(watcher.await(3)));
+    List<WatchSignal.Initial> parts =
+        watcher.signals.stream()
+            .skip(1)
+            .takeWhile(WatchSignal.Initial.class::isInstance)
+            .map(WatchSignal.Initial.class::cast)
+            .toList();
+    assertEquals(List.of(false, true), parts.stream().map(WatchSignal.Initial::last).toList());
+    assertEquals(
+        keys,
+        parts.stream()
+            .flatMap(part -> part.entries().stream())
+            .map(entry -> entry.key().utf8())
+            .sorted()
+            .toList());
+  }
+
+  @Test
+  void progressIsThatOfTheShardThatIsFurthestBack() throws Exception {
+    long id = split();
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(distant);
+    for (int i = 0; i < 5; i++) {
+      write("a", "" + i);
+    }
+    assertEquals(5, watcher.await(5).size());
+    assertEquals(state(id).view().revision(), watcher.revision);
+  }
+
+  @Test
+  void goesOnWhenAnswersAreLostOrTheHostDies() throws Exception {
+    long id = split();
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(distant);
+    answersToLose.set(3);
+    write("m/a", "1");
+    assertEquals(List.of("m/a=1"), watcher.await(1));
+    assertEquals(0, answersToLose.get());
+    assertInstanceOf(
+        Outcome.ShardStepDone.class,
+        step(new ShardStep.Place(id, Map.of("n1", "host:1", "n3", "host:3"))));
+    deadAddress = "host:1";
+    write("m/a", "2");
+    assertEquals(List.of("m/a=1", "m/a=2"), watcher.await(2));
+  }
+
+  @Test
+  void goesOnAtAReplicaThatIsBehindWhenItsOwnCloses() throws Exception {
+    long id = split();
+    List<ShardWatcher> watchers =
+        List.of(
+            new ShardWatcher(KeyRange.ALL).begin(groups),
+            new ShardWatcher(KeyRange.ALL).begin(distant));
+    int entries = groups.entries(id);
+    write("m/a", "1");
+    watchers.forEach(watcher -> assertEquals(1, watcher.await(1).size()));
+    Objects.requireNonNull(groups.of(id)).watches().stop();
+    write("m/a", "2");
+    groups.restart(id, entries);
+    watchers.forEach(watcher -> assertEquals(List.of("m/a=1", "m/a=2"), watcher.await(2)));
+  }
+
+  @Test
+  void changesForASlowClientWaitInTheHistory() throws Exception {
+    var _ = split();
+    ShardWatcher slow = new ShardWatcher(KeyRange.ALL).begin(distant);
+    ShardWatcher fast = new ShardWatcher(KeyRange.ALL).begin(groups);
+    slow.setReady(false);
+    for (int i = 0; i < 50; i++) {
+      write("m/" + i, "x".repeat(100_000));
+    }
+    List<String> all = fast.await(50);
+    assertTrue(fetchedBytes.get() < 1 << 20, fetchedBytes + " bytes were fetched");
+    assertEquals(0, slow.changes.size());
+    slow.setReady(true);
+    assertEquals(all, slow.await(50));
+  }
+
+  @Test
+  void rightsCountWhenAChangeIsPassedOn() throws Exception {
+    var _ = split(range("m", "p"));
+    AtomicReference<WatchPermit.Verdict> verdict =
+        new AtomicReference<>(new WatchPermit.Verdict.Visible(List.of(KeyRange.ALL)));
+    ShardWatcher watcher = new ShardWatcher(range("m", "p"));
+    watcher.permit =
+        new WatchPermit() {
+          @Override
+          public boolean isCurrent() {
+            return false;
+          }
+
+          @Override
+          public Verdict judge(KeyRange asked) {
+            return Objects.requireNonNull(verdict.get());
+          }
+        };
+    watcher.begin(distant).setReady(false);
+    write("m", "secret");
+    await("the change is fetched", () -> fetchedBytes.get() > 0);
+    verdict.set(new WatchPermit.Verdict.Visible(List.of(range("n", "o"))));
+    write("n", "1");
+    watcher.setReady(true);
+    assertEquals(List.of("n=1"), watcher.await(1));
+
+    verdict.set(new WatchPermit.Verdict.Denied(Denial.NO_CREDENTIAL));
+    await("the end", () -> watcher.ended != null);
+    assertEquals(new WatchSignal.Denied(Denial.NO_CREDENTIAL), watcher.ended);
+  }
+
+  @Test
+  void aDistantWatchEndsWithItsNode() throws Exception {
+    var _ = split(range("m", "p"));
+    ShardWatcher watcher = new ShardWatcher(range("m", "p")).begin(distant);
+    distant.first().watches().stop();
+    await("the end", () -> watcher.ended != null);
+    assertEquals(new WatchSignal.Refused(Refusal.SHUTTING_DOWN), watcher.ended);
+    assertTrue(questions.stream().anyMatch(WatchVisit.Unwatch.class::isInstance));
+  }
+}
