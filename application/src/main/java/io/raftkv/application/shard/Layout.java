@@ -28,7 +28,13 @@ final class Layout {
    * @param isWell whether the node answers, serves and has no alarm
    */
   record Node(
-      String id, String address, String zone, boolean answers, boolean isWell, long quotaBytes) {}
+      String id,
+      String address,
+      String zone,
+      boolean answers,
+      boolean isWell,
+      long quotaBytes,
+      long replicasMax) {}
 
   Layout(Collection<Node> nodes, ShardMap map, Map<Long, Description> groups) {
     nodes.forEach(node -> this.nodes.put(node.id(), node));

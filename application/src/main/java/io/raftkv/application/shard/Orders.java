@@ -190,7 +190,7 @@ final class Orders {
     if (target != null && !target.answers()) {
       return refused("node_silent", to + " does not answer; start it, or choose another node");
     }
-    if (target != null && !placement.fits(target, layout.group(shard.id()).bytes())) {
+    if (target != null && !placement.takes(target, layout.group(shard.id()).bytes())) {
       return noRoom(target, shard);
     }
     Shift shift =

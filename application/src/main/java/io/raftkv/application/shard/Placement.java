@@ -3,6 +3,7 @@ package io.raftkv.application.shard;
 import io.raftkv.application.shard.Layout.Node;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -41,6 +42,7 @@ final class Placement {
   private final double unitBytes;
   private final Map<String, Integer> counts = new HashMap<>();
   private final Map<String, Long> bytes = new HashMap<>();
+  private final Map<String, Integer> ended = new HashMap<>();
   private final Set<Long> moved = new HashSet<>();
 
   /** A replica that is to leave one node for another. */
@@ -64,6 +66,10 @@ final class Placement {
     this.replicas = replicas;
     List<Shard> live = layout.map().live();
     live.forEach(shard -> shard.replicas().keySet().forEach(node -> count(node, 1, size(shard))));
+    layout.map().all().stream()
+        .filter(shard -> !shard.isLive())
+        .flatMap(shard -> shard.replicas().keySet().stream())
+        .forEach(node -> ended.merge(node, 1, Integer::sum));
     unitBytes =
         Math.max((double) UNIT_BYTES_MIN, live.stream().mapToLong(this::size).average().orElse(0));
   }
@@ -87,8 +93,14 @@ final class Placement {
     return layout.group(0).bytes() + bytes.getOrDefault(node, 0L);
   }
 
+  /** Returns whether the node can open one more replica of this size. */
+  boolean takes(Node node, long size) {
+    return shardsOf(node.id()) + ended.getOrDefault(node.id(), 0) < node.replicasMax()
+        && fits(node, size);
+  }
+
   /** Returns whether the node has room for so many more bytes. */
-  boolean fits(Node node, long more) {
+  private boolean fits(Node node, long more) {
     return more == 0 || (double) (bytesOf(node.id()) + more) <= FULL * node.quotaBytes();
   }
 
@@ -142,7 +154,10 @@ final class Placement {
     return nodes.stream()
         .filter(
             node ->
-                node.answers() && !others.contains(node.id()) && fits(node, size) && may.test(node))
+                node.answers()
+                    && !others.contains(node.id())
+                    && takes(node, size)
+                    && may.test(node))
         .min(
             Comparator.comparing((Node node) -> !node.isWell())
                 .thenComparing(Node::id, bestFirst(others, size)))
@@ -251,21 +266,43 @@ final class Placement {
   }
 
   /**
-   * Returns a leadership that the node should pass to one that leads at least two groups less; null
-   * if there is none.
+   * Returns at most one leadership for each node to pass on, to a node that leads at least two
+   * groups less. All nodes compute the same round, so they do not all choose one node.
    */
-  static @Nullable Shift ofLeader(Layout layout, String from, Predicate<Shard> mayMove) {
+  static List<Shift> ofLeaders(Layout layout, Predicate<Shard> mayMove) {
     Map<String, Integer> led = layout.leaders();
     if (layout.group(0).leaderId() instanceof String first) {
       led.merge(first, 1, Integer::sum);
     }
+    List<Shard> free =
+        layout.map().live().stream()
+            .filter(
+                shard ->
+                    layout.isSettled(shard)
+                        && !layout.map().isBusy(shard.id())
+                        && mayMove.test(shard))
+            .toList();
+    List<Shift> round = new ArrayList<>();
+    for (String from :
+        layout.nodes().stream()
+            .map(Node::id)
+            .sorted(Comparator.comparingInt(id -> -led.getOrDefault(id, 0)))
+            .toList()) {
+      if (ofLeader(layout, from, free, led) instanceof Shift shift) {
+        round.add(shift);
+        led.merge(from, -1, Integer::sum);
+        led.merge(shift.to().id(), 1, Integer::sum);
+      }
+    }
+    return round;
+  }
+
+  private static @Nullable Shift ofLeader(
+      Layout layout, String from, List<Shard> free, Map<String, Integer> led) {
     Shift best = null;
     int least = led.getOrDefault(from, 0) - 1;
-    for (Shard shard : layout.map().live()) {
-      if (!from.equals(layout.group(shard.id()).leaderId())
-          || !layout.isSettled(shard)
-          || layout.map().isBusy(shard.id())
-          || !mayMove.test(shard)) {
+    for (Shard shard : free) {
+      if (!from.equals(layout.group(shard.id()).leaderId())) {
         continue;
       }
       for (String id : shard.replicas().keySet()) {

@@ -149,10 +149,13 @@ public final class ShardMembers {
 
   private void spread(long now) {
     Placement.Shift shift =
-        Placement.ofLeader(
-            groups.distant().survey().layout(),
-            groups.distant().nodeId(),
-            shard -> !changes.containsKey(shard.id()) && transferred.isOver(shard.id(), now));
+        Placement.ofLeaders(
+                groups.distant().survey().layout(),
+                shard -> !changes.containsKey(shard.id()) && transferred.isOver(shard.id(), now))
+            .stream()
+            .filter(one -> one.from().equals(groups.distant().nodeId()))
+            .findFirst()
+            .orElse(null);
     if (shift != null && led(shift.shard().id()) instanceof Cluster cluster) {
       long id = shift.shard().id();
       transferred.begin(id, now); // a transfer that fails must not keep the other shards waiting

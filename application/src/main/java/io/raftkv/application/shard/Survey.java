@@ -41,6 +41,7 @@ public final class Survey {
   private volatile Map<Long, Description> descriptions = Map.of();
   private volatile String zone = "";
   private volatile boolean always;
+  private volatile long replicasMax = Long.MAX_VALUE;
 
   private record Heard(SurveyReply.Report report, long askedNanos) {}
 
@@ -67,8 +68,9 @@ public final class Survey {
    *
    * @param withoutShards whether to ask the other nodes even while there are no shards
    */
-  public void configure(String ownZone, boolean withoutShards) {
+  public void configure(String ownZone, long ownReplicasMax, boolean withoutShards) {
     zone = ownZone;
+    replicasMax = ownReplicasMax;
     always = withoutShards;
   }
 
@@ -166,7 +168,8 @@ public final class Survey {
               member.answers()
                   && member.obstacle() == null
                   && (condition == null || condition.alarms().isEmpty()),
-              heard == null ? Long.MAX_VALUE : heard.report.quotaBytes()));
+              heard == null ? Long.MAX_VALUE : heard.report.quotaBytes(),
+              heard == null ? Long.MAX_VALUE : heard.report.replicasMax()));
     }
     return new Layout(nodes, groups.map(), descriptions);
   }
@@ -239,7 +242,7 @@ public final class Survey {
     own().forEach((id, group) -> all.add(describe(id, group)));
     long left = groups.first().store().statistics().quotaBytes(); // what the shards leave
     long taken = all.stream().filter(group -> group.id() != 0).mapToLong(Description::bytes).sum();
-    return new SurveyReply.Report(zone, Math.max(left, left + taken), all);
+    return new SurveyReply.Report(zone, Math.max(left, left + taken), replicasMax, all);
   }
 
   private Description describe(long id, Group group) {

@@ -11,8 +11,10 @@ public sealed interface SurveyReply extends VisitReply {
    *
    * @param zone empty if the node names none
    * @param quotaBytes the memory that all its groups together may use
+   * @param replicasMax the number of replicas that its heap allows
    */
-  record Report(String zone, long quotaBytes, List<Description> groups) implements SurveyReply {
+  record Report(String zone, long quotaBytes, long replicasMax, List<Description> groups)
+      implements SurveyReply {
     /** Keeps its own copy of the list. */
     public Report {
       groups = List.copyOf(groups);

@@ -93,4 +93,10 @@ final class OrdersTest {
     assertEquals(cluster.map().all(), cluster.layout().needing("n1"));
     assertEquals(List.of(), cluster.layout().needing("n2"));
   }
+
+  @Test
+  void aNodeGetsNoMoreReplicasThanItsHeapAllows() {
+    cluster.nodes.replaceAll((id, _) -> new Layout.Node(id, id, "", true, true, MIB, 1));
+    assertRefused("no_room", orders -> orders.split(range(60, 70), 0, false));
+  }
 }

@@ -100,7 +100,7 @@ final class SimulatedCluster {
   }
 
   private void put(String id, String zone, boolean answers) {
-    nodes.put(id, new Layout.Node(id, id + ":1", zone, answers, answers, 16_000 * MIB));
+    nodes.put(id, new Layout.Node(id, id + ":1", zone, answers, answers, 16_000 * MIB, 80));
   }
 
   String zone(String id) {
@@ -197,11 +197,9 @@ final class SimulatedCluster {
         case Plan.Halving halving -> halve(halving.id());
       }
     }
-    for (String node : nodes.keySet()) { // all decide at once, as real nodes may
-      if (Placement.ofLeader(layout, node, _ -> true) instanceof Placement.Shift shift) {
-        leaders.put(shift.shard().id(), shift.to().id());
-        changes.add(Kind.LEADER);
-      }
+    for (Placement.Shift shift : Placement.ofLeaders(layout, _ -> true)) {
+      leaders.put(shift.shard().id(), shift.to().id());
+      changes.add(Kind.LEADER);
     }
   }
 

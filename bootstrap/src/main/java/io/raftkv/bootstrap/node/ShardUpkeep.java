@@ -37,6 +37,7 @@ final class ShardUpkeep {
       Shards shards,
       ShardedStores stores,
       ShardRules rules,
+      GroupFactory factory,
       MeterRegistry registry,
       Configuration configuration) {
     this.groups = groups;
@@ -54,7 +55,10 @@ final class ShardUpkeep {
             configuration.value(ShardSettings.BALANCE_LEADERS_EVERY),
             System::nanoTime,
             this::changed);
-    groups.distant().survey().configure(configuration.value(ShardSettings.ZONE), rules.splits());
+    groups
+        .distant()
+        .survey()
+        .configure(configuration.value(ShardSettings.ZONE), factory.shardsMax(), rules.splits());
   }
 
   /** Returns the tasks to run every second. None blocks. */
