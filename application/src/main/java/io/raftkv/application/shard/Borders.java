@@ -53,14 +53,15 @@ final class Borders {
   }
 
   /**
-   * Returns the upper half of a group. The first group has several ranges between the shards; the
-   * half then comes from the heaviest, or is all of it.
+   * Returns the upper half of a group, or another percentage. The first group has several ranges
+   * between the shards; the half then comes from the heaviest, or is all of it.
    */
-  static SurveyReply.Half half(StateMachine state, List<KeyRange> unbroken, boolean byWrites) {
-    return new Borders(state, unbroken, byWrites).find();
+  static SurveyReply.Half half(
+      StateMachine state, List<KeyRange> unbroken, boolean byWrites, int percent) {
+    return new Borders(state, unbroken, byWrites).find(percent);
   }
 
-  private SurveyReply.Half find() {
+  private SurveyReply.Half find(int percent) {
     KeyRange heaviest = KeyRange.ALL;
     long most = 0;
     long total = 0;
@@ -72,7 +73,7 @@ final class Borders {
         most = weight;
       }
     }
-    long wanted = most - total / 2;
+    long wanted = most - total * percent / 100;
     if (most > 0) {
       scan(heaviest, entry -> consider(entry, wanted));
     }

@@ -105,6 +105,24 @@ final class Orders {
     return map.isBusy(id) ? busy(id) : null;
   }
 
+  /**
+   * Returns the percentage of a group to split off: half, or less if a copy of half fits too few
+   * nodes.
+   */
+  int percentToSplit(long id) {
+    long wanted = Math.min(rules.replicas(), layout.nodes().stream().filter(Node::answers).count());
+    for (int percent : List.of(50, 25, 12)) {
+      long bytes = layout.group(id).bytes() * percent / 100;
+      if (layout.nodes().stream()
+              .filter(node -> node.answers() && placement.takes(node, bytes))
+              .count()
+          >= wanted) {
+        return percent;
+      }
+    }
+    return 6;
+  }
+
   /** Splits a group where one of its replicas has proposed. */
   Order halve(long id, VisitReply found, boolean automatic) {
     if (!(found instanceof SurveyReply.Half half)) {

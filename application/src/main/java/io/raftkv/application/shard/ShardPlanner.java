@@ -109,7 +109,7 @@ public final class ShardPlanner {
           groups
               .distant()
               .survey()
-              .half(halving.id(), halving.byWrites())
+              .half(halving.id(), halving.byWrites(), orders().percentToSplit(halving.id()))
               .thenCompose(found -> split(halving, found));
     };
   }
@@ -119,9 +119,8 @@ public final class ShardPlanner {
       failed(plan, "nearly all of that falls on one key, or on keys that must stay together");
       return CompletableFuture.allOf();
     }
-    Orders orders = new Orders(groups.distant().survey().layout(), rules, Borders.unbroken(groups));
     return table
-        .run(orders.halve(plan.id(), found, true))
+        .run(orders().halve(plan.id(), found, true))
         .thenAccept(
             reply -> {
               if (reply instanceof Reply.Begun(long id)) {
@@ -149,5 +148,9 @@ public final class ShardPlanner {
   /** The first group is on all nodes, so it gains even by giving nearly everything away. */
   private static boolean isWorthIt(long id, int percent) {
     return id == 0 ? percent > 0 : Math.min(percent, 100 - percent) >= PERCENT_MIN;
+  }
+
+  private Orders orders() {
+    return new Orders(groups.distant().survey().layout(), rules, Borders.unbroken(groups));
   }
 }

@@ -143,7 +143,9 @@ public final class ShardTable implements Shards {
       case Halve(long id) ->
           orders.againstHalving(id) instanceof Order refusal
               ? run(refusal)
-              : survey().half(id, false).thenCompose(half -> run(orders.halve(id, half, false)));
+              : survey()
+                  .half(id, false, orders.percentToSplit(id))
+                  .thenCompose(half -> run(orders.halve(id, half, false)));
       case Merge(long id, long into) -> run(orders.merge(id, into));
       case MoveReplica move -> run(orders.move(move));
       case Balance balance ->

@@ -196,18 +196,18 @@ public final class Survey {
   }
 
   /** Asks a replica of the group for a {@link SurveyReply.Half}. */
-  CompletableFuture<VisitReply> half(long id, boolean byWrites) {
+  CompletableFuture<VisitReply> half(long id, boolean byWrites, int percent) {
     Shard shard = groups.map().find(id);
     Group group = id == 0 ? groups.first() : groups.of(id);
     if (group != null && (id == 0 || Part.isReady(group))) {
-      return half(group, byWrites);
+      return half(group, byWrites, percent);
     }
     return shard == null
         ? CompletableFuture.completedFuture(new VisitReply.Absent())
-        : groups.distant().ask(shard, new SurveyVisit.FindHalf(byWrites), false);
+        : groups.distant().ask(shard, new SurveyVisit.FindHalf(byWrites, percent), false);
   }
 
-  private CompletableFuture<VisitReply> half(Group group, boolean byWrites) {
+  private CompletableFuture<VisitReply> half(Group group, boolean byWrites, int percent) {
     return group
         .readGate()
         .whenReadable(ReadConsistency.LINEARIZABLE)
@@ -215,7 +215,8 @@ public final class Survey {
             reached ->
                 reached.refusal() != null
                     ? new VisitReply.Absent()
-                    : Borders.half(group.stateMachine(), Borders.unbroken(groups), byWrites),
+                    : Borders.half(
+                        group.stateMachine(), Borders.unbroken(groups), byWrites, percent),
             task -> Thread.ofPlatform().name("raftkv-halving").daemon().start(task));
   }
 
@@ -223,7 +224,8 @@ public final class Survey {
   CompletableFuture<VisitReply> answer(LocalPlace place, SurveyVisit question) {
     return switch (question) {
       case SurveyVisit.Describe _ -> CompletableFuture.completedFuture(report());
-      case SurveyVisit.FindHalf(boolean byWrites) -> half(place.group(), byWrites);
+      case SurveyVisit.FindHalf(boolean byWrites, int percent) ->
+          half(place.group(), byWrites, percent);
     };
   }
 

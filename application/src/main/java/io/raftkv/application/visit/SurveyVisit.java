@@ -9,6 +9,7 @@ public sealed interface SurveyVisit extends Visit.Question {
    * Asks for the range that would take half of the group to a new shard.
    *
    * @param byWrites whether to halve the recent writes instead of the memory
+   * @param percent the part to take: 50, or less if the nodes have no room for a copy of so much
    */
-  record FindHalf(boolean byWrites) implements SurveyVisit {}
+  record FindHalf(boolean byWrites, int percent) implements SurveyVisit {}
 }

@@ -42,13 +42,15 @@ final class BordersTest {
   private void assertBorder(String key, boolean byWrites, KeyRange... unbroken) {
     assertEquals(
         KeyRange.ALL.from(Key.of(key), true),
-        Borders.half(state, List.of(unbroken), byWrites).range());
+        Borders.half(state, List.of(unbroken), byWrites, 50).range());
   }
 
   @Test
   void halvesTheMemoryOrTheWritesAtAShortKey() {
     put(0, "", "alpha", "beta", "ägypten", "österreich");
     assertBorder("ä", false);
+    assertEquals(
+        KeyRange.ALL.from(Key.of("ö"), true), Borders.half(state, List.of(), false, 25).range());
     put(0, "x".repeat(500), "österreich");
     assertBorder("ö", false);
     put(0, "", "alpha", "alpha", "alpha", "alpha");
@@ -59,7 +61,7 @@ final class BordersTest {
   void goesAroundRangesThatStayTogether() {
     put(0, "", "a", "t1a", "t1b", "t1c", "t1d", "t2a", "t2b");
     assertBorder("t2", false, prefix("t2"), prefix("t1"), prefix("t1b"));
-    assertNull(Borders.half(state, List.of(KeyRange.ALL), false).range());
+    assertNull(Borders.half(state, List.of(KeyRange.ALL), false, 50).range());
   }
 
   @Test
@@ -74,9 +76,9 @@ final class BordersTest {
 
   @Test
   void needsTwoKeys() {
-    assertNull(Borders.half(state, List.of(), false).range());
+    assertNull(Borders.half(state, List.of(), false, 50).range());
     put(0, "", "a");
-    assertNull(Borders.half(state, List.of(), false).range());
+    assertNull(Borders.half(state, List.of(), false, 50).range());
   }
 
   @Test

@@ -70,7 +70,7 @@ final class OrdersTest {
 
   @Test
   void aMergeMustFitTheNodesOfItsTarget() {
-    cluster.bytes[10] = 9_000 * MIB;
+    cluster.bytes[10] = 18_000 * MIB;
     assertRefused("no_room", orders -> orders.merge(1, 0));
   }
 
@@ -98,5 +98,12 @@ final class OrdersTest {
   void aNodeGetsNoMoreReplicasThanItsHeapAllows() {
     cluster.nodes.replaceAll((id, _) -> new Layout.Node(id, id, "", true, true, MIB, 1));
     assertRefused("no_room", orders -> orders.split(range(60, 70), 0, false));
+  }
+
+  @Test
+  void aFullFirstGroupIsSplitInSmallerPieces() {
+    assertEquals(50, cluster.orders().percentToSplit(0));
+    cluster.bytes[0] = 24_000 * MIB;
+    assertEquals(12, cluster.orders().percentToSplit(0));
   }
 }

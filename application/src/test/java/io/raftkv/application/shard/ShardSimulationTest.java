@@ -24,7 +24,7 @@ final class ShardSimulationTest {
   @Test
   void theClusterFollowsItsDataAndItsNodes() {
     SplittableRandom random = new SplittableRandom(1);
-    Arrays.setAll(cluster.bytes, cell -> random.nextLong(MIB + cell * 400L));
+    Arrays.setAll(cluster.bytes, cell -> random.nextLong(MIB + cell * 300L));
     settle("grown");
     int shards = cluster.map().live().size();
     assertTrue(shards > 200);

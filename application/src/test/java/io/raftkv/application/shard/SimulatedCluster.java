@@ -100,7 +100,7 @@ final class SimulatedCluster {
   }
 
   private void put(String id, String zone, boolean answers) {
-    nodes.put(id, new Layout.Node(id, id + ":1", zone, answers, answers, 16_000 * MIB, 80));
+    nodes.put(id, new Layout.Node(id, id + ":1", zone, answers, answers, 32_000 * MIB, 80));
   }
 
   String zone(String id) {
