@@ -1,6 +1,7 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.visit.SurveyReply;
+import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -49,6 +50,11 @@ final class Borders {
   static List<KeyRange> unbroken(ShardGroups groups) {
     List<KeyRange> all = new ArrayList<>();
     groups.map().together().forEach(kept -> all.add(kept.range()));
+    for (User user : groups.first().stateMachine().directory().users()) {
+      if (user.scope().root() instanceof Key root) {
+        all.add(KeyRange.prefix(root.toByteArray()));
+      }
+    }
     return all;
   }
 

@@ -1,14 +1,17 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.visit.SurveyReply.Description;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry.Together;
 import io.raftkv.domain.shard.ShardMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,9 @@ final class Layout {
   private final Map<String, Node> nodes = new TreeMap<>();
   private final ShardMap map;
   private final Map<Long, Description> groups;
+  private final Set<Long> busy = new HashSet<>();
+  private final Set<Long> working = new HashSet<>();
+  private final Map<KeyRange, Together> kept = new HashMap<>();
 
   /**
    * A member of the cluster.
@@ -40,6 +46,18 @@ final class Layout {
     nodes.forEach(node -> this.nodes.put(node.id(), node));
     this.map = map;
     this.groups = Map.copyOf(groups);
+    map.together().forEach(keys -> kept.put(keys.range(), keys));
+    for (Shard shard : map.all()) {
+      if (shard.isMoving()) {
+        busy.add(shard.id());
+        busy.add(shard.partner());
+      }
+      Description group = group(shard.id());
+      if (group.leaderId() != null
+          && 2 * group.members().stream().filter(this::answers).count() > group.members().size()) {
+        working.add(shard.id());
+      }
+    }
   }
 
   ShardMap map() {
@@ -67,9 +85,12 @@ final class Layout {
 
   /** Returns whether the group has a leader and a quorum, so that it can change its members. */
   boolean works(Shard shard) {
-    Description group = group(shard.id());
-    return group.leaderId() != null
-        && 2 * group.members().stream().filter(this::answers).count() > group.members().size();
+    return working.contains(shard.id());
+  }
+
+  /** Returns whether keys are on their way from the group or to it. */
+  boolean isBusy(long id) {
+    return busy.contains(id);
   }
 
   /** Returns whether the group works, and has exactly the members that the table names. */
@@ -84,7 +105,7 @@ final class Layout {
   boolean isCalm(Shard shard) {
     return isSettled(shard)
         && shard.replicas().keySet().stream().allMatch(this::answers)
-        && !map.isBusy(shard.id());
+        && !isBusy(shard.id());
   }
 
   /** Returns whether the group is changing its members, and waits for no silent node. */
@@ -133,14 +154,11 @@ final class Layout {
 
   /** Returns the kept range that is exactly this shard; null if there is none. */
   @Nullable Together keptAs(Shard shard) {
-    return map.together().stream()
-        .filter(kept -> kept.range().equals(shard.range()))
-        .findFirst()
-        .orElse(null);
+    return kept.get(shard.range());
   }
 
   /** Returns the shard's own limit of memory; 0 if it has none. */
   long quotaOf(Shard shard) {
-    return shard.isLive() && keptAs(shard) instanceof Together kept ? kept.quotaBytes() : 0;
+    return shard.isLive() && keptAs(shard) instanceof Together keys ? keys.quotaBytes() : 0;
   }
 }

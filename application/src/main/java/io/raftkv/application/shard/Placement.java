@@ -132,17 +132,10 @@ final class Placement {
 
   /** Returns how many of the other nodes are in the node's zone. */
   private int crowd(String id, Collection<String> others) {
-    String zone = layout.node(id) instanceof Node node ? node.zone() : "";
-    int crowd = 0;
-    for (String other : others) {
-      if (!zone.isEmpty()
-          && !other.equals(id)
-          && layout.node(other) instanceof Node node
-          && node.zone().equals(zone)) {
-        crowd++;
-      }
-    }
-    return crowd;
+    return layout.node(id) instanceof Node node
+        ? Collections.frequency(
+            zonesOf(others.stream().filter(other -> !other.equals(id)).toList()), node.zone())
+        : 0;
   }
 
   private Comparator<String> bestFirst(Collection<String> others, long size) {
@@ -151,17 +144,33 @@ final class Placement {
   }
 
   private @Nullable Node best(Collection<String> others, long size, Predicate<Node> may) {
-    return nodes.stream()
-        .filter(
-            node ->
-                node.answers()
-                    && !others.contains(node.id())
-                    && takes(node, size)
-                    && may.test(node))
-        .min(
-            Comparator.comparing((Node node) -> !node.isWell())
-                .thenComparing(Node::id, bestFirst(others, size)))
-        .orElse(null);
+    Node best = null;
+    int leastRank = Integer.MAX_VALUE;
+    double leastCost = 0;
+    List<String> zones = zonesOf(others);
+    for (Node node : nodes) {
+      int rank = Collections.frequency(zones, node.zone()) + (node.isWell() ? 0 : nodes.size());
+      if ((rank < leastRank || (rank == leastRank && cost(node.id(), size) < leastCost))
+          && node.answers()
+          && !others.contains(node.id())
+          && takes(node, size)
+          && may.test(node)) {
+        best = node;
+        leastRank = rank;
+        leastCost = cost(node.id(), size);
+      }
+    }
+    return best;
+  }
+
+  private List<String> zonesOf(Collection<String> ids) {
+    List<String> zones = new ArrayList<>();
+    for (String id : ids) {
+      if (layout.node(id) instanceof Node node && !node.zone().isEmpty()) {
+        zones.add(node.zone());
+      }
+    }
+    return zones;
   }
 
   /**
@@ -278,9 +287,7 @@ final class Placement {
         layout.map().live().stream()
             .filter(
                 shard ->
-                    layout.isSettled(shard)
-                        && !layout.map().isBusy(shard.id())
-                        && mayMove.test(shard))
+                    layout.isSettled(shard) && !layout.isBusy(shard.id()) && mayMove.test(shard))
             .toList();
     List<Shift> round = new ArrayList<>();
     for (String from :

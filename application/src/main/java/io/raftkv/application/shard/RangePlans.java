@@ -94,7 +94,7 @@ final class RangePlans {
   private List<Long> splittable(Layout layout, long now) {
     List<Long> ids = new ArrayList<>();
     if (rules.splits() && layout.map().live().size() < SHARDS_MAX) {
-      if (!layout.map().isBusy(0)) {
+      if (!layout.isBusy(0)) {
         ids.add(0L);
       }
       layout.map().live().stream()
@@ -106,9 +106,7 @@ final class RangePlans {
   }
 
   private static boolean isFree(Layout layout, Shard shard) {
-    return layout.isSettled(shard)
-        && !layout.map().isBusy(shard.id())
-        && layout.keptAs(shard) == null;
+    return layout.isSettled(shard) && !layout.isBusy(shard.id()) && layout.keptAs(shard) == null;
   }
 
   /** Returns the groups above the limit, the highest first. */

@@ -144,7 +144,12 @@ public final class ShardMembers {
   }
 
   private static @Nullable Member find(List<Member> members, String id) {
-    return members.stream().filter(member -> member.id().equals(id)).findFirst().orElse(null);
+    for (Member member : members) {
+      if (member.id().equals(id)) {
+        return member;
+      }
+    }
+    return null;
   }
 
   private void spread(long now) {

@@ -3,8 +3,12 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.visit.SurveyReply;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.state.StateMachine;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The statistics of the whole store. */
 public final class ShardedStatistics {
@@ -52,5 +56,24 @@ public final class ShardedStatistics {
     return state.territory().held().parts().stream()
         .mapToLong(range -> state.counter().count(range, revision))
         .sum();
+  }
+
+  /**
+   * Counts the writes that this node had no memory for. A shard with a quota of its own says
+   * nothing about the node.
+   */
+  public static long refusedForRoom(ShardGroups groups) {
+    Set<KeyRange> limited =
+        groups.map().together().stream()
+            .filter(kept -> kept.quotaBytes() > 0)
+            .map(ShardEntry.Together::range)
+            .collect(Collectors.toSet());
+    long refused = groups.first().store().refusedForRoom();
+    for (Shard shard : groups.map().all()) {
+      if (groups.of(shard.id()) instanceof Group group && !limited.contains(shard.range())) {
+        refused += group.store().refusedForRoom();
+      }
+    }
+    return refused;
   }
 }

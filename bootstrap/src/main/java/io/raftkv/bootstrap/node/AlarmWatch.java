@@ -7,7 +7,7 @@ import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.port.Replication;
-import io.raftkv.application.service.ReplicatedStore;
+import io.raftkv.application.shard.ShardedStatistics;
 import io.raftkv.bootstrap.access.SecretMarks;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
@@ -36,7 +36,7 @@ final class AlarmWatch {
   private final List<String> secrets;
   private final AccessControl access;
   private final OwnCondition condition;
-  private final ReplicatedStore store;
+  private final ShardHost groups;
   private final Cluster cluster;
   private final Replication replication;
   private final Optional<NodeTls> tls;
@@ -53,7 +53,7 @@ final class AlarmWatch {
       Configuration configuration,
       AccessControl access,
       OwnCondition condition,
-      ReplicatedStore store,
+      ShardHost groups,
       Cluster cluster,
       Replication replication,
       Optional<NodeTls> tls,
@@ -63,7 +63,7 @@ final class AlarmWatch {
     this.secrets = configuration.value(Settings.JWT_SECRET);
     this.access = access;
     this.condition = condition;
-    this.store = store;
+    this.groups = groups;
     this.cluster = cluster;
     this.replication = replication;
     this.tls = tls;
@@ -80,9 +80,11 @@ final class AlarmWatch {
    * @param disk the free space for the data; null while nobody measures it
    */
   void look(@Nullable DiskMeters disk) {
-    StoreStatistics statistics = store.statistics();
+    StoreStatistics statistics = ShardedStatistics.of(groups);
     long freeBytes = disk == null ? -1 : disk.freeBytes();
-    judge.store(statistics, store.refusedForRoom());
+    if (groups.first().store().isOpen()) { // while the log is replayed, the size is one of the past
+      judge.store(statistics, ShardedStatistics.refusedForRoom(groups));
+    }
     judge.disk(freeBytes, disk == null ? -1 : disk.sizeBytes());
     judge.connections(connections.warning());
     tls.ifPresent(own -> judge.certificate(own.ends(), clock.instant()));

@@ -1,7 +1,6 @@
 package io.raftkv.bootstrap.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.service.ReplicatedStore;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
@@ -20,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 final class NodeMeters implements AutoCloseable {
   private final MeterRegistry registry;
   private final Configuration configuration;
-  private final ReplicatedStore store;
   private final NodeState status;
   private final Optional<NodeTls> tls;
   private @Nullable JvmMeters jvm; // guarded by this
@@ -29,19 +27,17 @@ final class NodeMeters implements AutoCloseable {
   NodeMeters(
       MeterRegistry registry,
       Configuration configuration,
-      ReplicatedStore store,
       NodeState status,
       Optional<NodeTls> tls) {
     this.registry = registry;
     this.configuration = configuration;
-    this.store = store;
     this.status = status;
     this.tls = tls;
   }
 
   /** Registers the metrics. */
   synchronized void bind() {
-    StoreGauges.bind(registry, store::statistics);
+    StoreGauges.bind(registry, status::statistics);
     HealthGauges.bind(registry, status);
     NodeGauges.identity(
         registry,
