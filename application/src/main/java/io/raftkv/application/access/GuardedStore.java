@@ -17,7 +17,7 @@ import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.rooted.Tenancy;
+import io.raftkv.application.edge.Tenancy;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;

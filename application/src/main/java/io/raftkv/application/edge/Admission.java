@@ -7,7 +7,6 @@ import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.Watches;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.rooted.Root;
-import io.raftkv.application.rooted.Tenancy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Rights;
 import io.raftkv.domain.key.KeyRange;

@@ -5,7 +5,7 @@ import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.rooted.Tenancy;
+import io.raftkv.application.edge.Tenancy;
 import io.raftkv.application.visit.Sender;
 import io.raftkv.application.visit.StoreCall;
 import io.raftkv.application.visit.VisitReply;

@@ -8,7 +8,7 @@ import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.edge.Admission;
-import io.raftkv.application.rooted.Tenancy;
+import io.raftkv.application.edge.Tenancy;
 import io.raftkv.domain.command.KeyNeed;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.ResponseHeader;

@@ -9,7 +9,7 @@ import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.edge.Admission;
-import io.raftkv.application.rooted.Tenancy;
+import io.raftkv.application.edge.Tenancy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Comparison;

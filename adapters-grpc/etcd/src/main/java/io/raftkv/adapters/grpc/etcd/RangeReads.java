@@ -10,7 +10,7 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.edge.Admission;
-import io.raftkv.application.rooted.Tenancy;
+import io.raftkv.application.edge.Tenancy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;

@@ -1,6 +1,7 @@
-package io.raftkv.application.rooted;
+package io.raftkv.application.edge;
 
 import io.raftkv.application.api.Caller;
+import io.raftkv.application.rooted.Root;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
