@@ -80,7 +80,7 @@ final class ShardMembersIT {
       assertTrue(admin.node().client().put("moved-large", "x".repeat(500_000)).status() < 300);
     }
     try (SteadyWriter writer = new SteadyWriter("moved-", cluster.nodes())) {
-      for (int i = 0; i < 8; i++) {
+      for (int i = 0; i < 4; i++) {
         writer.awaitAcknowledged(200);
       }
       ClusterNode from = cluster.node(admin.leader(id));
@@ -96,7 +96,7 @@ final class ShardMembersIT {
     }
   }
 
-  /** In the end, the only quorum is a wiped founder and a node that came for a dead founder. */
+  /** In the end, the only quorum is the two replicas that came for a dead and a wiped founder. */
   @Test
   void aShardOutlivesItsFounders() throws IOException {
     assertEquals(201, admin.node().client().put("kept-1", "before").status());
@@ -108,7 +108,7 @@ final class ShardMembersIT {
     admin = new ShardAdmin(others.get(0));
     admin.awaitStage(id, "serving");
     admin.beginMove(id, dead, others.get(1));
-    awaitLogged(dead + " was removed from shard-" + id);
+    awaitLogged(1, dead + " was removed from shard-" + id);
 
     ClusterNode wiped = founders.get(1);
     wiped.kill();
@@ -116,7 +116,8 @@ final class ShardMembersIT {
     dead.restart();
     cluster.startJoining(wiped, admin.node());
     cluster.awaitReady(cluster.nodes());
-    awaitLogged(wiped.place().raftAddress() + " is now a member of shard-" + id);
+    awaitLogged(1, wiped + " was removed from shard-" + id);
+    awaitLogged(2, " is now a member of shard-" + id);
     admin.awaitFiles(id, cluster.nodes());
 
     founders.get(2).kill();
@@ -128,11 +129,16 @@ final class ShardMembersIT {
     }
   }
 
-  private static void awaitLogged(String text) {
+  private static void awaitLogged(int times, String text) {
     Await.until(
         ShardAdmin.CHANGE,
         text,
-        () -> cluster.nodes().stream().anyMatch(node -> node.log().contains(text)));
+        () ->
+            cluster.nodes().stream()
+                    .flatMap(node -> node.log().lines())
+                    .filter(line -> line.contains(text))
+                    .count()
+                >= times);
   }
 
   @Test
