@@ -110,11 +110,15 @@ final class Layout {
 
   /** Returns whether the group is changing its members, and waits for no silent node. */
   boolean isChanging(Shard shard) {
-    List<String> absent = new ArrayList<>(shard.replicas().keySet());
+    if (!works(shard) || isSettled(shard)) {
+      return false;
+    }
+    Set<String> named = shard.replicas().keySet();
+    List<String> absent = new ArrayList<>(named);
     absent.removeAll(group(shard.id()).members());
-    return works(shard)
-        && !isSettled(shard)
-        && (absent.isEmpty() || absent.stream().anyMatch(this::answers));
+    return absent.isEmpty()
+        ? 2 * named.stream().filter(this::answers).count() > named.size()
+        : absent.stream().anyMatch(this::answers);
   }
 
   /** Returns the number of groups that are changing their members. */

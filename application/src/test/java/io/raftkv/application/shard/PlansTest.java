@@ -149,4 +149,14 @@ final class PlansTest {
     assertEquals(
         leader.with("n2", 11, 22), Survey.combined(candidate, Survey.combined(deposed, leader)));
   }
+
+  @Test
+  void aNewReplicaThatDiesBeforeTheOldOneLeavesIsReplaced() {
+    SimulatedCluster cluster = withShards(rules(2, 0, 0), 3, 1);
+    cluster.orders().move(new Shards.MoveReplica(1, "n1", "n3")).steps().forEach(cluster::apply);
+    cluster.tick();
+    cluster.answer("n3", false);
+    cluster.runMinutes(11);
+    assertEquals(List.of("n1", "n2"), cluster.layout().group(1).members());
+  }
 }

@@ -178,7 +178,7 @@ final class SimulatedCluster {
     return cells(range).mapToLong(cell -> values[cell]).sum();
   }
 
-  private void tick() {
+  void tick() {
     nanos += 5_000_000_000L;
     List<Member> all = nodes.keySet().stream().map(this::member).toList();
     map().all().forEach(shard -> follow(shard, all));
