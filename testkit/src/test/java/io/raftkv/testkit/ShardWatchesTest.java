@@ -17,6 +17,8 @@ import io.raftkv.application.visit.WatchReply;
 import io.raftkv.application.visit.WatchVisit;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.DirectoryHead;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.ShardStep;
@@ -266,7 +268,8 @@ final class ShardWatchesTest extends ShardsTestCase {
             return Objects.requireNonNull(verdict.get());
           }
         };
-    watcher.begin(distant).setReady(false);
+    assertEquals(List.of(), watcher.begin(distant).await(0));
+    watcher.setReady(false);
     write("m", "secret");
     await("the change is fetched", () -> fetchedBytes.get() > 0);
     verdict.set(new WatchPermit.Verdict.Visible(List.of(range("n", "o"))));
@@ -277,6 +280,24 @@ final class ShardWatchesTest extends ShardsTestCase {
     verdict.set(new WatchPermit.Verdict.Denied(Denial.NO_CREDENTIAL));
     await("the end", () -> watcher.ended != null);
     assertEquals(new WatchSignal.Denied(Denial.NO_CREDENTIAL), watcher.ended);
+  }
+
+  @Test
+  void aChangeWaitsUntilTheNodeKnowsTheRightsThatItsShardKnew() throws Exception {
+    long id = split();
+    ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(distant);
+    ShardStep ahead = new ShardStep.AdoptDirectory(List.of(new DirectoryHead(1)));
+    var _ =
+        Objects.requireNonNull(groups.of(id)).commit().submit(new Command.ForShards(ahead)).join();
+    var _ = watcher.await(0);
+    write("m/a", "1");
+    await("the change is fetched", () -> fetchedBytes.get() > 0);
+    write("a", "1");
+    await("a later change", () -> watcher.changes.contains("a=1"));
+    assertEquals(List.of("a=1"), List.copyOf(watcher.changes));
+
+    var _ = step(ahead);
+    assertEquals(List.of("a=1", "m/a=1"), watcher.await(2));
   }
 
   @Test

@@ -11,7 +11,6 @@ import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
-import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.Entrance;
 import io.raftkv.application.edge.SlowRequests;
@@ -22,6 +21,7 @@ import io.raftkv.domain.state.Retention;
 import io.raftkv.testkit.LiveStore;
 import io.raftkv.testkit.ScriptedCluster;
 import io.raftkv.testkit.ScriptedLog;
+import io.raftkv.testkit.ScriptedShards;
 import io.raftkv.testkit.access.AccessUseCases;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,6 +42,7 @@ final class ServedCalls implements AutoCloseable {
   final AtomicLong millis = new AtomicLong(1_700_000_000_000L);
   final ScriptedCluster cluster = new ScriptedCluster();
   final Queue<String> observed = new ConcurrentLinkedQueue<>();
+  final ScriptedShards shards = new ScriptedShards();
   final LiveStore live;
   final ScriptedLog log;
   final GrpcEndpoint endpoint;
@@ -82,7 +83,7 @@ final class ServedCalls implements AutoCloseable {
                 new LogSnapshots(log),
                 new Node(),
                 cluster,
-                Shards.ALONE,
+                shards,
                 new Deadlines(clock),
                 SlowRequests.NONE),
             (method, code, nanos) -> observed.add(method + " " + code),

@@ -19,6 +19,7 @@ import io.raftkv.domain.state.StateMachine;
 import io.raftkv.domain.state.Territory;
 import io.raftkv.testkit.history.Verdict;
 import java.io.Reader;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * A feed from a replica of this node. It puts the moves of keys in their place among the changes.
  */
 final class LocalFeed implements Feed, Watcher, WatchPermit {
+  /** The time without a leader after which another replica of a shard may know more. */
+  private static final Duration CUT_OFF = Duration.ofSeconds(5);
+
   private final LocalPlace place;
   private final StateMachine state;
   private final Executor watching;
@@ -42,6 +46,7 @@ final class LocalFeed implements Feed, Watcher, WatchPermit {
   private long passed = Long.MAX_VALUE; // the moves up to this revision have been reported
   private long request;
   private long directoryRevision;
+  private long ledNanos = System.nanoTime(); // when the replica last had a leader
   private boolean ended;
 
   /**
@@ -244,7 +249,19 @@ final class LocalFeed implements Feed, Watcher, WatchPermit {
   @Override
   public Verdict judge(KeyRange asked) {
     lookForMoves();
+    if (place.id() != 0) {
+      checkLeader();
+    }
     return permit.judge(asked);
+  }
+
+  private void checkLeader() {
+    if (Part.takesPart(place.group())
+        && place.group().replication().log().obstacle() != Refusal.NO_LEADER) {
+      ledNanos = System.nanoTime();
+    } else if (System.nanoTime() - ledNanos > CUT_OFF.toNanos()) {
+      end(new WatchSignal.Refused(Refusal.NO_LEADER));
+    }
   }
 
   @Override

@@ -133,10 +133,13 @@ final class ShardedWatch implements Watch, Executor {
     if (!knows && !awaitsDirectory) {
       awaitsDirectory = true;
       withNewestTable(
-          () -> {
-            awaitsDirectory = false;
-            drain();
-          });
+          () ->
+              after(
+                  ReplicaSearch.pause(0),
+                  () -> {
+                    awaitsDirectory = false;
+                    drain();
+                  }));
     }
     return knows;
   }

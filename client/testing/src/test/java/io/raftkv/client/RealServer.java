@@ -6,7 +6,6 @@ import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
-import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.Entrance;
 import io.raftkv.application.edge.SlowRequests;
@@ -18,12 +17,15 @@ import io.raftkv.testkit.LiveStore;
 import io.raftkv.testkit.LoopbackPort;
 import io.raftkv.testkit.ScriptedCluster;
 import io.raftkv.testkit.ScriptedLog;
+import io.raftkv.testkit.ScriptedShards;
 import io.raftkv.testkit.access.AccessUseCases;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,8 @@ final class RealServer implements AutoCloseable {
   static final int HISTORY_REVISIONS = 50;
 
   final ScriptedCluster cluster = new ScriptedCluster();
+  final ScriptedShards shards = new ScriptedShards();
+  final Queue<String> calls = new ConcurrentLinkedQueue<>(); // each as the port and the method
   final LiveStore live;
   final ScriptedLog log;
   private final boolean locked;
@@ -83,10 +87,10 @@ final class RealServer implements AutoCloseable {
             new LogSnapshots(log),
             new Node(),
             cluster,
-            Shards.ALONE,
+            shards,
             new Deadlines(clock),
             SlowRequests.NONE),
-        (_, _, _) -> {},
+        (method, _, _) -> calls.add(port + " " + method),
         Runnable::run);
   }
 

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     name = "export",
     description = {
       "Writes keys and values to a file, one JSON object per line, or to a running etcd.",
-      "All keys are as of one revision. Times to live are exported as the time that"
+      "All keys of a shard are as of one revision. Times to live are exported as the time that"
           + " is left. To copy the whole state for a new server, use kvcli backup.",
       "With --to-etcd, the command copies the keys and leases to etcd, follows the changes"
           + " in RaftKV until you press Ctrl-C, and compares both sides. It exits with 1 if a"

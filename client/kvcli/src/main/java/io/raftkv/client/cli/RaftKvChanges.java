@@ -35,7 +35,8 @@ final class RaftKvChanges implements ChangeStream {
           new CliFault(
               CliFault.REFUSED,
               "RaftKV no longer has all changes that were not copied yet; delete the copied keys,"
-                  + " let RaftKV keep more history (storage.history_bytes), and start again");
+                  + " let RaftKV keep more history (storage.history_bytes), and start again."
+                  + " Keys in several shards cannot be followed: copy one shard's prefix at a time");
       events.accept(new Ended(this, why));
     } catch (CliFault why) {
       events.accept(new Ended(this, why));
