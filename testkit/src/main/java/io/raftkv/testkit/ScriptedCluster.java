@@ -61,6 +61,11 @@ public final class ScriptedCluster implements Cluster {
   }
 
   @Override
+  public List<Member> lastReported() {
+    return members;
+  }
+
+  @Override
   public CompletableFuture<ChangeReply> join(Newcomer newcomer) {
     asked.add("join " + newcomer.nodeId() + " " + newcomer.address());
     return answer;

@@ -3,6 +3,7 @@ package io.raftkv.adapters.grpc;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.raftkv.application.api.AccountReply;
 import io.raftkv.application.api.Accounts;
@@ -157,6 +158,12 @@ final class ShardedCallsTest {
     assertEquals(1, admin().getRoutes(again).getNodesCount());
   }
 
+  private static WatchRequest.Builder allKeys() {
+    WatchRequest.Builder request = WatchRequest.newBuilder();
+    request.getRangeBuilder().setPrefix(ByteString.EMPTY);
+    return request;
+  }
+
   private String refusal(WatchRequest.Builder request) {
     return ServedCalls.codes(
         assertThrows(StatusRuntimeException.class, () -> admin().watch(request.build()).next()));
@@ -164,8 +171,7 @@ final class ShardedCallsTest {
 
   @Test
   void aTokenThatDoesNotFitIsRefused() {
-    WatchRequest.Builder request =
-        WatchRequest.newBuilder().setResumeToken(ResumeTokens.text(TOKEN, KeyRange.ALL));
+    WatchRequest.Builder request = allKeys().setResumeToken(ResumeTokens.text(TOKEN, KeyRange.ALL));
     assertEquals("OUT_OF_RANGE compacted", refusal(request), "this server has one group");
     assertEquals("INVALID_ARGUMENT invalid_request", refusal(request.clone().setInitial(true)));
     assertEquals("INVALID_ARGUMENT invalid_revision", refusal(request.setResumeToken("w1AAAA")));
@@ -199,7 +205,7 @@ final class ShardedCallsTest {
 
   @Test
   void revisionsGoBackOnlyForClientsThatKnowShards() {
-    WatchRequest.Builder request = WatchRequest.newBuilder().setInitial(true);
+    WatchRequest.Builder request = allKeys().setInitial(true);
     assertEquals(
         "compacted", assertThrows(CallFault.class, () -> tokens(request)).problem().code());
     String text = ResumeTokens.text(TOKEN, KeyRange.ALL);
