@@ -108,7 +108,7 @@ public final class ResumeTokens {
   /** Returns the checksum of the range, and of the bytes before the buffer's position. */
   private static int checksum(ByteBuffer bytes, KeyRange range) {
     CRC32C sum = new CRC32C();
-    sum.update(bytes.array(), 0, bytes.position());
+    sum.update(bytes.duplicate().flip());
     add(sum, range.from(), range.fromInclusive());
     add(sum, range.to(), range.toInclusive());
     return (int) sum.getValue();
