@@ -342,8 +342,7 @@ public final class AccessService implements AccessControl {
 
   @Override
   public Watches watches(Caller caller) {
-    return Root.of(caller.root())
-        .over((query, watcher) -> hub.open(query, new GuardedWatch(caller, this), watcher));
+    return Root.of(caller.root()).over(hub.under(() -> new GuardedWatch(caller, this)));
   }
 
   @Override

@@ -25,6 +25,10 @@ final class LockService extends LockGrpc.LockImplBase {
   /** The time to live of a lock whose client has no lease. Nobody renews it. */
   static final Duration WITHOUT_LEASE = Duration.ofSeconds(60);
 
+  private static final Status DIVIDED =
+      Status.FAILED_PRECONDITION.withDescription(
+          "etcdserver: a border between shards cuts this lock's queue; choose another name");
+
   private final Heads heads;
 
   LockService(Heads heads) {
@@ -78,7 +82,8 @@ final class LockService extends LockGrpc.LockImplBase {
                 case WatchSignal.Refused(var refusal) -> Faults.of(refusal);
                 case WatchSignal.Denied(var denial) -> Faults.of(denial);
                 case WatchSignal.TokenExpired _ -> Faults.INVALID_TOKEN;
-                case WatchSignal.Compacted _, WatchSignal.Failed _ -> Faults.STOPPED;
+                case WatchSignal.Compacted _ -> DIVIDED;
+                case WatchSignal.Failed _ -> Faults.STOPPED;
               });
       case LockReply.Failed<T>(WriteReply why) -> throw new EtcdFault(Faults.of(why));
     };
