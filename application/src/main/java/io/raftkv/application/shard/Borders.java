@@ -51,7 +51,8 @@ final class Borders {
     List<KeyRange> all = new ArrayList<>();
     groups.map().together().forEach(kept -> all.add(kept.range()));
     for (User user : groups.first().stateMachine().directory().users()) {
-      if (user.scope().root() instanceof Key root) {
+      Key root = user.scope().root();
+      if (root != null) {
         all.add(KeyRange.prefix(root.toByteArray()));
       }
     }

@@ -74,7 +74,8 @@ final class Layout {
   }
 
   boolean answers(String id) {
-    return node(id) instanceof Node node && node.answers();
+    Node node = node(id);
+    return node != null && node.answers();
   }
 
   /** Returns the state of a group. An unknown group is empty and has no leader. */
@@ -149,7 +150,8 @@ final class Layout {
   Map<String, Integer> leaders() {
     Map<String, Integer> led = new HashMap<>();
     for (Shard shard : map.live()) {
-      if (group(shard.id()).leaderId() instanceof String leader) {
+      String leader = group(shard.id()).leaderId();
+      if (leader != null) {
         led.merge(leader, 1, Integer::sum);
       }
     }
@@ -163,6 +165,7 @@ final class Layout {
 
   /** Returns the shard's own limit of memory; 0 if it has none. */
   long quotaOf(Shard shard) {
-    return shard.isLive() && keptAs(shard) instanceof Together keys ? keys.quotaBytes() : 0;
+    Together keys = keptAs(shard);
+    return shard.isLive() && keys != null ? keys.quotaBytes() : 0;
   }
 }

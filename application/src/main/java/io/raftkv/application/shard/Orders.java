@@ -128,7 +128,8 @@ final class Orders {
     if (!(found instanceof SurveyReply.Half half)) {
       return failed(new ChangeReply.Unavailable(Refusal.NO_LEADER));
     }
-    return half.range() instanceof KeyRange range
+    KeyRange range = half.range();
+    return range != null
         ? split(range, layout.group(id).bytes() * half.percent() / 100, automatic)
         : refused(
             "cannot_split",
@@ -168,7 +169,8 @@ final class Orders {
         return failed(new ChangeReply.Unavailable(Refusal.NO_LEADER));
       }
     }
-    return placement.tooFullToMerge(shard, into) instanceof Node full
+    Node full = placement.tooFullToMerge(shard, into);
+    return full != null
         ? noRoom(full, shard)
         : new Order(List.of(new ShardStep.Merge(id, into)), new Reply.Begun(id));
   }
@@ -219,11 +221,8 @@ final class Orders {
   }
 
   Order balance() {
-    List<Shift> shifts = new ArrayList<>();
-    int free = rules.movesAtOnce() - layout.changing();
-    while (shifts.size() < free && placement.balance(_ -> true, _ -> true) instanceof Shift shift) {
-      shifts.add(shift);
-    }
+    List<Shift> shifts =
+        placement.balance(rules.movesAtOnce() - layout.changing(), _ -> true, _ -> true);
     return moves(
         shifts,
         (int)
@@ -284,7 +283,8 @@ final class Orders {
     if (!keep.ownShard() && keep.quotaBytes() == 0) {
       return only;
     }
-    if (map.find(id) instanceof Shard host && host.range().equals(keys.range())) {
+    Shard host = map.find(id);
+    if (host != null && host.range().equals(keys.range())) {
       return map.live().stream()
               .anyMatch(other -> other.stage() == Shard.Stage.RETURNING && other.occupies(id))
           ? busy(id)
@@ -315,7 +315,8 @@ final class Orders {
   }
 
   private @Nullable Shard live(long id) {
-    return map.find(id) instanceof Shard shard && shard.isLive() ? shard : null;
+    Shard shard = map.find(id);
+    return shard != null && shard.isLive() ? shard : null;
   }
 
   private Order spread(KeyRange range) {

@@ -132,7 +132,8 @@ final class Placement {
 
   /** Returns how many of the other nodes are in the node's zone. */
   private int crowd(String id, Collection<String> others) {
-    return layout.node(id) instanceof Node node
+    Node node = layout.node(id);
+    return node != null
         ? Collections.frequency(
             zonesOf(others.stream().filter(other -> !other.equals(id)).toList()), node.zone())
         : 0;
@@ -166,7 +167,8 @@ final class Placement {
   private List<String> zonesOf(Collection<String> ids) {
     List<String> zones = new ArrayList<>();
     for (String id : ids) {
-      if (layout.node(id) instanceof Node node && !node.zone().isEmpty()) {
+      Node node = layout.node(id);
+      if (node != null && !node.zone().isEmpty()) {
         zones.add(node.zone());
       }
     }
@@ -179,8 +181,11 @@ final class Placement {
    */
   Map<String, String> ofNew(long size) {
     Map<String, String> chosen = new TreeMap<>();
-    while (chosen.size() < replicas
-        && best(chosen.keySet(), size, _ -> true) instanceof Node node) {
+    while (chosen.size() < replicas) {
+      Node node = best(chosen.keySet(), size, _ -> true);
+      if (node == null) {
+        break;
+      }
       chosen.put(node.id(), node.address());
       count(node.id(), 1, size);
     }
@@ -196,7 +201,8 @@ final class Placement {
   Map<String, String> repaired(Shard shard, Predicate<String> isLost) {
     Map<String, String> next = new TreeMap<>();
     for (String id : shard.replicas().keySet()) {
-      if (layout.node(id) instanceof Node node) {
+      Node node = layout.node(id);
+      if (node != null) {
         next.put(id, node.address());
       }
     }
@@ -204,7 +210,8 @@ final class Placement {
     if (next.size() <= replicas && sound.size() < replicas) {
       // After a move to a node that died, the old replica is still there.
       Node member = best(sound, 0, node -> layout.holders(shard).contains(node.id()));
-      if ((member != null ? member : best(sound, size(shard), _ -> true)) instanceof Node node) {
+      Node node = member != null ? member : best(sound, size(shard), _ -> true);
+      if (node != null) {
         next.put(node.id(), node.address());
         count(node.id(), 1, size(shard));
       }
@@ -239,11 +246,24 @@ final class Placement {
     return shift;
   }
 
+  /** Returns the next moves that even out zones and nodes, the best one first. */
+  List<Shift> balance(int atMost, Predicate<Shard> mayMove, Predicate<String> mayTake) {
+    List<Shift> shifts = new ArrayList<>();
+    while (shifts.size() < atMost) {
+      Shift shift = bestShift(mayMove, mayTake);
+      if (shift == null) {
+        break;
+      }
+      shifts.add(shift);
+    }
+    return shifts;
+  }
+
   /**
    * Returns the move that evens out zones and nodes the most; null if none is worth it. Each move
    * lowers the same sum, so the moves come to an end.
    */
-  @Nullable Shift balance(Predicate<Shard> mayMove, Predicate<String> mayTake) {
+  private @Nullable Shift bestShift(Predicate<Shard> mayMove, Predicate<String> mayTake) {
     Shift best = null;
     int bestZones = 0;
     double bestGain = GAIN_MIN;
@@ -280,7 +300,8 @@ final class Placement {
    */
   static List<Shift> ofLeaders(Layout layout, Predicate<Shard> mayMove) {
     Map<String, Integer> led = layout.leaders();
-    if (layout.group(0).leaderId() instanceof String first) {
+    String first = layout.group(0).leaderId();
+    if (first != null) {
       led.merge(first, 1, Integer::sum);
     }
     List<Shard> free =
@@ -295,7 +316,8 @@ final class Placement {
             .map(Node::id)
             .sorted(Comparator.comparingInt(id -> -led.getOrDefault(id, 0)))
             .toList()) {
-      if (ofLeader(layout, from, free, led) instanceof Shift shift) {
+      Shift shift = ofLeader(layout, from, free, led);
+      if (shift != null) {
         round.add(shift);
         led.merge(from, -1, Integer::sum);
         led.merge(shift.to().id(), 1, Integer::sum);
@@ -313,7 +335,8 @@ final class Placement {
         continue;
       }
       for (String id : shard.replicas().keySet()) {
-        if (layout.node(id) instanceof Node to && to.isWell() && led.getOrDefault(id, 0) < least) {
+        Node to = layout.node(id);
+        if (to != null && to.isWell() && led.getOrDefault(id, 0) < least) {
           best = new Shift(shard, from, to);
           least = led.getOrDefault(id, 0);
         }

@@ -46,7 +46,8 @@ final class ReplicaPlans {
   /** Notes the moves that this object did not plan. */
   private void observe(ShardMap map, long now) {
     for (Shard shard : map.all()) {
-      if (seen.find(shard.id()) instanceof Shard before
+      Shard before = seen.find(shard.id());
+      if (before != null
           && !before.replicas().equals(shard.replicas())
           && !shard.replicas().equals(planned.remove(shard.id()))) {
         movedByOthers.begin(shard.id(), now);
@@ -91,11 +92,11 @@ final class ReplicaPlans {
         && rules.balancesApart().isPositive()
         && Duration.ofNanos(now - balancedNanos).compareTo(rules.balancesApart()) >= 0) {
       balancedNanos = now;
-      while (changes.size() < free
-          && placement.balance(
-                  shard -> movedByOthers.isOver(shard.id(), now),
-                  node -> relieved.isOver(node, now))
-              instanceof Placement.Shift shift) {
+      for (Placement.Shift shift :
+          placement.balance(
+              free,
+              shard -> movedByOthers.isOver(shard.id(), now),
+              node -> relieved.isOver(node, now))) {
         changes.add(
             place(
                 Kind.BALANCE,

@@ -59,8 +59,9 @@ public final class ShardMembers {
     }
     List<Member> nodes = nodes();
     for (Shard shard : groups.map().all()) {
-      if (!changes.containsKey(shard.id())
-          && led(shard.id()) instanceof Cluster cluster
+      Cluster cluster = led(shard.id());
+      if (cluster != null
+          && !changes.containsKey(shard.id())
           && next(shard.replicas().keySet(), cluster.lastReported(), nodes) != null) {
         // A stale table would undo the move that made this node a member.
         changes.put(
@@ -90,18 +91,20 @@ public final class ShardMembers {
   }
 
   private @Nullable Cluster led(long id) {
-    return groups.of(id) instanceof Group group
-            && group.replication().cluster().leadership().isLeader()
+    Group group = groups.of(id);
+    return group != null && group.replication().cluster().leadership().isLeader()
         ? group.replication().cluster()
         : null;
   }
 
   private CompletableFuture<Void> change(long id, Cluster cluster) {
-    if (groups.map().find(id) instanceof Shard shard
-        && next(shard.replicas().keySet(), cluster.lastReported(), nodes())
-            instanceof Step(Member node, boolean joins)) {
+    Shard shard = groups.map().find(id);
+    Step step =
+        shard == null ? null : next(shard.replicas().keySet(), cluster.lastReported(), nodes());
+    if (step != null) {
+      Member node = step.node();
       return CompletableFuture.allOf(
-          joins
+          step.joins()
               ? cluster.join(new Cluster.Newcomer(node.id(), node.address()))
               : cluster.remove(node.id()));
     }
@@ -161,7 +164,8 @@ public final class ShardMembers {
             .filter(one -> one.from().equals(groups.distant().nodeId()))
             .findFirst()
             .orElse(null);
-    if (shift != null && led(shift.shard().id()) instanceof Cluster cluster) {
+    Cluster cluster = shift == null ? null : led(shift.shard().id());
+    if (shift != null && cluster != null) {
       long id = shift.shard().id();
       transferred.begin(id, now); // a transfer that fails must not keep the other shards waiting
       changes.put(

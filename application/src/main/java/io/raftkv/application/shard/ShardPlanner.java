@@ -81,13 +81,14 @@ public final class ShardPlanner {
       ranges.standBy();
       return;
     }
-    while (unsplit.poll() instanceof Long id) {
-      ranges.couldNotSplit(id, now);
+    while (!unsplit.isEmpty()) {
+      ranges.couldNotSplit(unsplit.remove(), now);
     }
     Layout layout = groups.distant().survey().layout();
     List<Plan> plans = new ArrayList<>(replicas.next(layout, now));
-    if (plans.isEmpty() && ranges.next(layout, now) instanceof Plan plan) {
-      plans.add(plan);
+    Plan ofRanges = plans.isEmpty() ? ranges.next(layout, now) : null;
+    if (ofRanges != null) {
+      plans.add(ofRanges);
     }
     pending =
         CompletableFuture.allOf(

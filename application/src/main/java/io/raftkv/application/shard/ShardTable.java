@@ -118,12 +118,13 @@ public final class ShardTable implements Shards {
     List<Kept> all = new ArrayList<>();
     for (Together keys : map.together()) {
       long id = Orders.groupOf(map, keys.range());
+      Shard shard = map.find(id);
       all.add(
           new Kept(
               keys.range(),
               keys.quotaBytes(),
               id,
-              map.find(id) instanceof Shard shard && shard.range().equals(keys.range())));
+              shard != null && shard.range().equals(keys.range())));
     }
     return all;
   }
@@ -140,16 +141,18 @@ public final class ShardTable implements Shards {
     Orders orders = new Orders(layout, rules, Borders.unbroken(groups));
     return switch (request) {
       case Split(KeyRange range) -> run(orders.split(range, 0, false));
-      case Halve(long id) ->
-          orders.againstHalving(id) instanceof Order refusal
-              ? run(refusal)
-              : survey()
-                  .half(id, false, orders.percentToSplit(id))
-                  .thenCompose(half -> run(orders.halve(id, half, false)));
+      case Halve(long id) -> {
+        Order refusal = orders.againstHalving(id);
+        yield refusal != null
+            ? run(refusal)
+            : survey()
+                .half(id, false, orders.percentToSplit(id))
+                .thenCompose(half -> run(orders.halve(id, half, false)));
+      }
       case Merge(long id, long into) -> run(orders.merge(id, into));
       case MoveReplica move -> run(orders.move(move));
       case Balance balance ->
-          run(balance.drain() instanceof String node ? orders.drain(node) : orders.balance());
+          run(balance.drain() != null ? orders.drain(balance.drain()) : orders.balance());
       case KeepTogether keep -> run(orders.keep(keep));
       case LetSplit(KeyRange range) -> run(orders.letSplit(range));
     };

@@ -70,7 +70,8 @@ public final class ShardedStatistics {
             .collect(Collectors.toSet());
     long refused = groups.first().store().refusedForRoom();
     for (Shard shard : groups.map().all()) {
-      if (groups.of(shard.id()) instanceof Group group && !limited.contains(shard.range())) {
+      Group group = groups.of(shard.id());
+      if (group != null && !limited.contains(shard.range())) {
         refused += group.store().refusedForRoom();
       }
     }

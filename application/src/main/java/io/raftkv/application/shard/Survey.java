@@ -186,8 +186,8 @@ public final class Survey {
         .whenReadable(ReadConsistency.LINEARIZABLE)
         .thenCompose(
             reached ->
-                reached.refusal() instanceof Refusal why
-                    ? CompletableFuture.completedFuture(otherwise.apply(why))
+                reached.refusal() != null
+                    ? CompletableFuture.completedFuture(otherwise.apply(reached.refusal()))
                     : refresh().thenComposeAsync(_ -> then.apply(layout()), groups.waiting()));
   }
 
@@ -232,7 +232,8 @@ public final class Survey {
   private Map<Long, Group> own() {
     Map<Long, Group> own = new HashMap<>(Map.of(0L, groups.first()));
     for (Shard shard : groups.map().all()) {
-      if (groups.of(shard.id()) instanceof Group group) {
+      Group group = groups.of(shard.id());
+      if (group != null) {
         own.put(shard.id(), group);
       }
     }

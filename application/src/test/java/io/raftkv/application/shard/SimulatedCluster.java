@@ -185,8 +185,9 @@ final class SimulatedCluster {
     Layout layout = layout();
     List<Plan> plans = new ArrayList<>(replicas.next(layout, nanos));
     assertTrue(plans.isEmpty() || plans.size() + layout.changing() <= rules.movesAtOnce());
-    if (plans.isEmpty() && ranges.next(layout, nanos) instanceof Plan plan) {
-      plans.add(plan);
+    Plan ofRanges = plans.isEmpty() ? ranges.next(layout, nanos) : null;
+    if (ofRanges != null) {
+      plans.add(ofRanges);
     }
     for (Plan plan : plans) {
       switch (plan) {
@@ -204,8 +205,9 @@ final class SimulatedCluster {
   }
 
   private void halve(long id) {
+    Shard shard = map().find(id);
     KeyRange range =
-        map().find(id) instanceof Shard shard
+        shard != null
             ? shard.range()
             : new KeyRange(
                 null,
@@ -252,7 +254,8 @@ final class SimulatedCluster {
   }
 
   private boolean answers(String id) {
-    return nodes.get(id) instanceof Layout.Node node && node.answers();
+    Layout.Node node = nodes.get(id);
+    return node != null && node.answers();
   }
 
   Member member(String id) {

@@ -130,10 +130,10 @@ public final class ShardMeters {
     return MultiGauge.Row.of(
         Tags.of("shard", Long.toString(id)),
         this,
-        meters ->
-            meters.led.get(id) instanceof View shard
-                ? (double) series.value.applyAsLong(shard)
-                : 0);
+        meters -> {
+          View shard = meters.led.get(id);
+          return shard == null ? 0 : (double) series.value.applyAsLong(shard);
+        });
   }
 
   private boolean leads(View shard) {

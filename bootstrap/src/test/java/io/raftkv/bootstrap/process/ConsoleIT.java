@@ -107,6 +107,7 @@ final class ConsoleIT {
           {"id":"m2","zone":"","answers":false,"replicas":0,"memory_bytes":9}]}
         """;
     browser.answer(Map.of("/cluster/shards", shards));
+    browser.awaitText("The keys of 1 shard wait for a leader.");
     browser.awaitText("1 shard has no leader. 1 replica is missing.");
     List.of("prefix <b>a/", "m1 (east)", "1 KiB of 2 KiB", "joining", "silent")
         .forEach(browser::awaitText);

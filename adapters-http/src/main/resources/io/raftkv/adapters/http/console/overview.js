@@ -3,7 +3,7 @@
 import { ask, json } from './api.js';
 import { attempt, tell } from './dialogs.js';
 import { button, el, refill } from './dom.js';
-import { bytes, count } from './format.js';
+import { bytes, count, many } from './format.js';
 import { gauges } from './gauges.js';
 import { Nodes } from './nodes.js';
 import { every } from './poll.js';
@@ -19,9 +19,11 @@ export function overviewPage(main, _, signal) {
   const verdict = el('div', { class: 'verdict', role: 'status' }, el('p', {}, 'Asking…'));
   const facts = new Facts();
   const nodes = new Nodes();
+  let stopped = 0;
+  const shards = shardSection(signal, (number) => { stopped = number; });
   refill(main,
     el('div', { class: 'head' }, el('h1', {}, 'Overview'), may('admin') && copies()),
-    verdict, facts.node, nodes.node, shardSection(signal), gauges(signal));
+    verdict, facts.node, nodes.node, shards, gauges(signal));
   let said = '';
 
   function say({ look, lines }) {
@@ -37,7 +39,11 @@ export function overviewPage(main, _, signal) {
       say({ look: 'bad', lines: [fault.message] });
       throw fault;
     });
-    say(judge(now));
+    const judged = judge(now);
+    say(stopped === 0 || judged.look === 'bad' ? judged : {
+      look: 'bad',
+      lines: [`The keys of ${many(stopped, 'shard')} wait for a leader. Start the nodes that are silent below.`],
+    });
     facts.show(now);
     nodes.show(now);
   });
