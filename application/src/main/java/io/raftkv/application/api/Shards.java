@@ -136,7 +136,7 @@ public interface Shards {
   /** The reply to a change of the shards. */
   sealed interface Reply {
     /**
-     * These replicas begin to move.
+     * The replicas that begin to move.
      *
      * @param waiting the number of shards that were changing already, so that more moves may follow
      */

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides when groups split and merge. It only computes. For one thread. */
 final class RangePlans {
-  /** How long a group must be too large. The copies that a split leaves behind are gone by then. */
+  /**
+   * The time for which a group must be too large. The copies that a split leaves behind are gone by
+   * then.
+   */
   private static final Duration LARGE_FOR = Duration.ofSeconds(10);
 
   private static final Duration BUSY_FOR = Duration.ofSeconds(30);

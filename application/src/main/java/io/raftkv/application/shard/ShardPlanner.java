@@ -30,7 +30,7 @@ public final class ShardPlanner {
   private final Queue<Long> unsplit = new ConcurrentLinkedQueue<>();
   private CompletableFuture<?> pending = CompletableFuture.allOf();
 
-  /** What the cluster does by itself. */
+  /** A kind of change that the cluster makes by itself. */
   public enum Kind {
     /** A large or busy group is split. */
     SPLIT,

@@ -19,7 +19,7 @@ import io.raftkv.domain.state.StateMachine;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Where a group is halved. */
+/** Tests where a group is halved. */
 final class BordersTest {
   private final StateMachine state =
       new StateMachine(new Retention(1_000, MIB), ChangeListener.NONE);

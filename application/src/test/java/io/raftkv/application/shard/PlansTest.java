@@ -19,7 +19,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What the cluster does by itself, and what it leaves alone. */
+/** Tests what the cluster does by itself, and what it leaves alone. */
 final class PlansTest {
   private static SimulatedCluster withShards(ShardRules rules, int nodes, int shards) {
     SimulatedCluster cluster = new SimulatedCluster(rules, nodes, 0);

@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -90,23 +89,9 @@ final class ConsoleIT {
     browser.assertAccessible();
     browser.press("Take a snapshot");
     browser.awaitText("lies on this server's disk.");
-  }
 
-  @Test
-  void theOverviewShowsShardsOverNodes() throws IOException {
-    browser.awaitText("leads, and all 3 nodes serve.");
     assertFalse(browser.text().contains("First group"));
-    String shards =
-        """
-        {"shards":[{"id":0,"keys":1,"memory_bytes":9,"leader_id":"m1","nodes":["m1","m2"],
-          "members":[],"missing_replicas":1,"requests_per_second":0},
-         {"id":7,"prefix":"<b>a/","stage":"serving","keys":2,"memory_bytes":1024,"leader_id":"",
-          "quota_bytes":2048,"nodes":["m1"],"members":["m2"],"missing_replicas":1,
-          "requests_per_second":5}],
-         "nodes":[{"id":"m1","zone":"east","answers":true,"replicas":1,"memory_bytes":9},
-          {"id":"m2","zone":"","answers":false,"replicas":0,"memory_bytes":9}]}
-        """;
-    browser.answer(Map.of("/cluster/shards", shards));
+    browser.answer(PretendedCluster.withStoppedShard());
     browser.awaitText("The keys of 1 shard wait for a leader.");
     browser.awaitText("1 shard has no leader. 1 replica is missing.");
     List.of("prefix <b>a/", "m1 (east)", "1 KiB of 2 KiB", "joining", "silent")

@@ -37,4 +37,19 @@ final class PretendedCluster {
         """
             .formatted("m1" + domain, leader));
   }
+
+  /** Returns the answers for a shard whose only member is silent. */
+  static Map<String, String> withStoppedShard() {
+    String shards =
+        """
+        {"shards":[{"id":0,"keys":1,"memory_bytes":9,"leader_id":"m1","nodes":["m1","m2"],
+          "members":[],"missing_replicas":1,"requests_per_second":0},
+         {"id":7,"prefix":"<b>a/","stage":"serving","keys":2,"memory_bytes":1024,"leader_id":"",
+          "quota_bytes":2048,"nodes":["m1"],"members":["m2"],"missing_replicas":1,
+          "requests_per_second":5}],
+         "nodes":[{"id":"m1","zone":"east","answers":true,"replicas":1,"memory_bytes":9},
+          {"id":"m2","zone":"","answers":false,"replicas":0,"memory_bytes":9}]}
+        """;
+    return Map.of("/cluster/shards", shards);
+  }
 }
