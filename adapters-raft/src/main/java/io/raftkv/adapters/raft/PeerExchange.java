@@ -154,7 +154,9 @@ final class PeerExchange {
     return reply.handle(
         (answer, fault) -> {
           if (answer instanceof PeerMessage.ReportReply(NodeReport report, String objection)) {
-            markAnswering(nodeId);
+            if (silence.end(nodeId)) {
+              LOG.info("the node {} answers again", nodeId);
+            }
             if (hasLostData(report)) {
               logLostData(report);
             } else {
@@ -172,15 +174,11 @@ final class PeerExchange {
             }
             return report;
           }
-          silence.begin(nodeId, fault);
+          if (identity.isInFirstGroup()) { // once for the node, not for each shard
+            silence.begin(nodeId, fault);
+          }
           return null;
         });
-  }
-
-  private void markAnswering(String nodeId) {
-    if (silence.end(nodeId)) {
-      LOG.info("the node {} answers again", nodeId);
-    }
   }
 
   /** Processes the report of another node, and returns this node's report. */

@@ -38,6 +38,11 @@ public final class Identity {
     this.file = new MemberFile(file);
   }
 
+  /** Returns whether this is the identity in the first group, which all nodes have. */
+  public boolean isInFirstGroup() {
+    return first == null;
+  }
+
   /** Returns the name of the node. */
   public String nodeId() {
     return nodeId;
