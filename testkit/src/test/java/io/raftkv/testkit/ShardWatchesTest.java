@@ -15,6 +15,8 @@ import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.application.visit.WatchReply;
 import io.raftkv.application.visit.WatchVisit;
+import io.raftkv.application.watch.WatchHub;
+import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.DirectoryHead;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -298,6 +301,25 @@ final class ShardWatchesTest extends ShardsTestCase {
 
     var _ = step(ahead);
     assertEquals(List.of("a=1", "m/a=1"), watcher.await(2));
+  }
+
+  @Test
+  void aStoppedHubLeavesNoTaskThatKeepsItsGroupInMemory() {
+    try (ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1)) {
+      thread.setRemoveOnCancelPolicy(true);
+      WatchHub hub =
+          new WatchHub(
+              state(0),
+              groups.first().readGate(),
+              () -> true,
+              thread,
+              WatchObserver.NONE,
+              System::nanoTime);
+      hub.start();
+      hub.stop();
+      await("all tasks have ended", () -> thread.getTaskCount() == thread.getCompletedTaskCount());
+      assertEquals(Refusal.SHUTTING_DOWN, hub.obstacle());
+    }
   }
 
   @Test
