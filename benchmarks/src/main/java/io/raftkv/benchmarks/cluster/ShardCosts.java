@@ -8,7 +8,11 @@ import io.raftkv.benchmarks.report.Latencies;
 import io.raftkv.benchmarks.report.Table;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.HdrHistogram.Histogram;
@@ -64,9 +68,17 @@ public final class ShardCosts {
             "p99, µs",
             CONNECTIONS + " clients: requests/s",
             "CPU a request, µs");
+    Map<Side, List<Result>> ofMany = new HashMap<>();
+    Map<Side, List<Result>> ofOne = new HashMap<>();
+    for (int round = effort.choose(3, 1); round > 0; round--) {
+      for (Side side : sides) {
+        ofMany.computeIfAbsent(side, _ -> new ArrayList<>()).add(side.run(cluster, CONNECTIONS, 1));
+        ofOne.computeIfAbsent(side, _ -> new ArrayList<>()).add(side.run(cluster, 1, 1));
+      }
+    }
     for (Side side : sides) {
-      Result many = side.run(cluster, CONNECTIONS, effort.choose(3, 1));
-      Result one = side.run(cluster, 1, effort.choose(2, 1));
+      Result many = middle(ofMany.getOrDefault(side, List.of()));
+      Result one = middle(ofOne.getOrDefault(side, List.of()));
       table.row(
           side.name(),
           Figure.of(one.p50Micros()),
@@ -75,6 +87,13 @@ public final class ShardCosts {
           Figure.of(many.cpuMicros()));
     }
     return table.markdown();
+  }
+
+  private static Result middle(List<Result> rounds) {
+    return rounds.stream()
+        .sorted(Comparator.comparingDouble(Result::perSecond))
+        .toList()
+        .get(rounds.size() / 2);
   }
 
   private static String splits(ShardedServers cluster) throws IOException, InterruptedException {

@@ -76,7 +76,7 @@ public final class ShardGrowth {
         Figure.of(puts.cpuMicros()),
         Figure.of(gets.perSecond()),
         Figure.of(gets.cpuMicros()),
-        Figure.megabytes(cluster.keyBytes()),
+        Figure.megabytes(cluster.mean("kvstore_storage_memory_bytes")),
         Figure.megabytes(cluster.residentBytes()));
     return puts;
   }

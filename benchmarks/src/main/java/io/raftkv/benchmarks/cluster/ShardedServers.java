@@ -81,13 +81,8 @@ final class ShardedServers implements AutoCloseable {
 
   private String send(String method, String path, String body)
       throws IOException, InterruptedException {
-    return send(servers.leader(), method, path, body);
-  }
-
-  private String send(int node, String method, String path, String body)
-      throws IOException, InterruptedException {
     return servers.send(
-        HttpRequest.newBuilder(servers.clientUri(node).resolve(path))
+        HttpRequest.newBuilder(servers.clientUri(servers.leader()).resolve(path))
             .timeout(PATIENCE)
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build());
@@ -202,15 +197,6 @@ final class ShardedServers implements AutoCloseable {
   /** Returns the mean resident memory of the nodes. */
   long residentBytes() throws IOException {
     return servers.residentBytes() / servers.count();
-  }
-
-  /** Returns the mean memory that the nodes count for their keys. */
-  long keyBytes() throws IOException, InterruptedException {
-    long sum = 0;
-    for (int node = 0; node < servers.count(); node++) {
-      sum += Long.parseLong(find("\"memory_bytes\":(\\d+)", send(node, "GET", "/stats", "")));
-    }
-    return sum / servers.count();
   }
 
   /** Returns the mean of a metric over the nodes. */
