@@ -18,7 +18,8 @@ public interface Snapshots {
    * snapshot holds everything that was acknowledged before the call. Only without a quorum it may
    * lack some of that, and the reply says so.
    *
-   * @param files the executor that opens the file, which may block
+   * @param files the executor that opens the file, which may block. With shards it also writes the
+   *     file
    */
   CompletableFuture<BackupReply> backup(Executor files);
 }

@@ -27,10 +27,6 @@ public final class ShardedSnapshots implements Snapshots {
 
   private static final long PAUSE_MILLIS = 200;
 
-  /** A backup waits for other nodes, so it must not run on a thread that brings their answers. */
-  private static final Executor OWN_THREAD =
-      task -> Thread.ofPlatform().name("raftkv-backup").daemon().start(task);
-
   private final ShardGroups groups;
   private final StateExport export;
 
@@ -66,7 +62,7 @@ public final class ShardedSnapshots implements Snapshots {
   public CompletableFuture<BackupReply> backup(Executor files) {
     long attempt = groups.first().stateMachine().territory().attempt();
     if (!hasAllKeysSince(attempt)) {
-      return ofAllGroups();
+      return CompletableFuture.supplyAsync(this::write, files);
     }
     return groups
         .first()
@@ -76,7 +72,8 @@ public final class ShardedSnapshots implements Snapshots {
             reply -> {
               if (reply instanceof BackupReply.Opened opened && !hasAllKeysSince(attempt)) {
                 discard(opened);
-                return ofAllGroups();
+                // This may be the thread of the snapshots, and the executor may run tasks in place.
+                return CompletableFuture.supplyAsync(this::write);
               }
               return CompletableFuture.completedFuture(reply);
             });
@@ -94,10 +91,6 @@ public final class ShardedSnapshots implements Snapshots {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  private CompletableFuture<BackupReply> ofAllGroups() {
-    return CompletableFuture.supplyAsync(this::write, OWN_THREAD);
   }
 
   private BackupReply write() {

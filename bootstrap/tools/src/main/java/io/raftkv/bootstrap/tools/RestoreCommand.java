@@ -206,6 +206,6 @@ final class RestoreCommand implements Callable<Integer> {
             + " "
             + restored.own(),
         "Restore the same backup with the same options on all other nodes: they get the other shards",
-        start);
+        start + " and the same raft.node_id and raft.initial_cluster");
   }
 }
