@@ -20,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Which shard a user may call its own. */
+/** Tests which shard a user may call its own. */
 final class TenancyTest {
   private static final Scope ACME = Scope.rootedAt(Key.of("t/acme/"));
   private final LiveStore live =

@@ -17,7 +17,6 @@ import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.edge.Tenancy;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
@@ -285,40 +284,12 @@ final class GuardedStore implements KeyValueStore {
 
   @Override
   public CompletableFuture<WriteReply> compact(long revision) {
-    return compacting(
-        access.decide(caller, Action.COMPACT),
-        () -> store.compact(revision).thenCompose(ended -> repeatedForOwner(revision, ended)));
-  }
-
-  /**
-   * Repeats the compaction of a user's own shard if the directory has changed meanwhile. The state
-   * machine then judges anew, and does not know whose shard it is.
-   */
-  private CompletableFuture<WriteReply> repeatedForOwner(long revision, WriteReply ended) {
-    return ended instanceof WriteReply.Denied
-            && !access.callers().isCurrent(caller)
-            && access.callers().refreshed(caller) instanceof Callers.Refreshed.Valid(Caller now)
-            && new Tenancy(now, access.shards()).mayCompact()
-        ? access.guarded(now).compact(revision)
-        : CompletableFuture.completedFuture(ended);
+    return new GuardedHistory(store, caller, access).compact(revision);
   }
 
   @Override
   public CompletableFuture<WriteReply> leapAhead(long above) {
-    return compacting(
-        AccessPolicy.decide(caller.rights(), Action.COMPACT), () -> store.leapAhead(above));
-  }
-
-  private CompletableFuture<WriteReply> compacting(
-      Decision decision, Supplier<CompletableFuture<WriteReply>> work) {
-    return decision instanceof Decision.Denied(Denial why)
-        ? denied(denied(Action.COMPACT, "", why))
-        : work.get()
-            .thenApply(
-                ended ->
-                    ended instanceof WriteReply.Denied(Denial why)
-                        ? new WriteReply.Denied(denied(Action.COMPACT, "", why))
-                        : ended);
+    return new GuardedHistory(store, caller, access).leapAhead(above);
   }
 
   @Override

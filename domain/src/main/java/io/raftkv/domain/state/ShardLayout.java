@@ -10,7 +10,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * What a snapshot says about shards. A backup holds all keys, whatever shards its table names.
+ * The table of shards in a snapshot, and its own keys. A backup holds all keys, whatever shards its
+ * table names.
  *
  * @param held the ranges of which the snapshot has the current keys
  */
