@@ -50,6 +50,17 @@
 #  heartbeat_timeout: 1.8s
 #  election_timeout: 2.4s
 
+#shards:                           # 0 switches a rule off; see docs/shard-operations.md
+#  replicas: 3
+#  replace_after: 10m
+#  balance_every: 1m
+#  balance_leaders_every: 5s
+#  moves_at_once: 4
+#  split_bytes: 0
+#  split_load: 0
+#  merge_after: 10m
+#  zone: ""
+
 #auth:                             # if enabled, clients need credentials; see docs/security.md
 #  enabled: false
 #  jwt_secret: ""                  # required if enabled: at least 32 random bytes, the same on all

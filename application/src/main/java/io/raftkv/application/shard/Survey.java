@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ public final class Survey {
   private volatile Map<Long, Description> descriptions = Map.of();
   private volatile String zone = "";
   private volatile boolean always;
+  private volatile Executor searching = Runnable::run;
   private volatile long replicasMax = Long.MAX_VALUE;
 
   private record Heard(SurveyReply.Report report, long askedNanos) {}
@@ -72,6 +74,11 @@ public final class Survey {
     zone = ownZone;
     replicasMax = ownReplicasMax;
     always = withoutShards;
+  }
+
+  /** Sets the thread that searches for borders, which reads all keys of a group. */
+  public void searchOn(Executor thread) {
+    searching = thread;
   }
 
   /** Returns what the nodes have told of the group; null if they have told nothing. */
@@ -217,7 +224,7 @@ public final class Survey {
                     ? new VisitReply.Absent()
                     : Borders.half(
                         group.stateMachine(), Borders.unbroken(groups), byWrites, percent),
-            task -> Thread.ofPlatform().name("raftkv-halving").daemon().start(task));
+            searching);
   }
 
   /** Answers another node. */

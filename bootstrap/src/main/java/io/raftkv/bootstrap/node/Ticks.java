@@ -71,6 +71,7 @@ final class Ticks {
   private final ScheduledExecutorService opening = thread("raftkv-shards");
   private final ScheduledExecutorService moving = thread("raftkv-moves");
   private final ScheduledExecutorService planning = thread("raftkv-planning");
+  private final ScheduledExecutorService halving = thread("raftkv-halving");
 
   @Inject
   Ticks(
@@ -148,6 +149,7 @@ final class Ticks {
   }
 
   private void lookAfterShards() {
+    shards.distant().survey().searchOn(halving);
     every(SHARDS, opening, shards::look);
     every(SHARDS, moving, this::moveKeys);
     every(SHARDS, new LeaseCopies(shards)::endOrphans);
@@ -228,5 +230,6 @@ final class Ticks {
     opening.shutdownNow();
     moving.shutdownNow();
     planning.shutdownNow();
+    halving.shutdownNow();
   }
 }
