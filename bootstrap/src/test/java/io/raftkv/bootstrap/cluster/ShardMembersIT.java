@@ -80,7 +80,7 @@ final class ShardMembersIT {
       assertTrue(admin.node().client().put("moved-large", "x".repeat(500_000)).status() < 300);
     }
     try (SteadyWriter writer = new SteadyWriter("moved-", cluster.nodes())) {
-      for (int i = 0; i < 4; i++) {
+      for (int i = 0; i < 8; i++) { // the log keeps its last thousand entries
         writer.awaitAcknowledged(200);
       }
       ClusterNode from = cluster.node(admin.leader(id));
