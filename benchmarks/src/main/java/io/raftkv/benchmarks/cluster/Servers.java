@@ -247,6 +247,11 @@ abstract class Servers implements AutoCloseable {
     return new Metrics(send(HttpRequest.newBuilder(clientUri(node).resolve("/metrics")).build()));
   }
 
+  /** Ends all nodes at once, without the transfers of leadership that a stop tries. */
+  void kill() {
+    processes.forEach(Process::destroyForcibly);
+  }
+
   /** Stops all nodes with SIGTERM, and after a minute with SIGKILL. */
   @Override
   public void close() {

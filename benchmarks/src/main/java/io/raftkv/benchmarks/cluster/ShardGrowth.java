@@ -66,7 +66,7 @@ public final class ShardGrowth {
     led.forEach(
         (node, slices) -> loads.add(new Load(node, slices, CONNECTIONS_OF_SLICE * slices.size())));
     var _ = cluster.run("GET", loads, 1);
-    var _ = cluster.run("PUT", loads, effort.choose(4, 1));
+    var _ = cluster.run("PUT", loads, effort.choose(3, 1));
     Result puts = cluster.run("PUT", loads, effort.choose(4, 2));
     Result gets = cluster.run("GET", loads, effort.choose(2, 1));
     table.row(

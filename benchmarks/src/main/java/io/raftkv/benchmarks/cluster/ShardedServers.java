@@ -210,6 +210,7 @@ final class ShardedServers implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    servers.kill();
     servers.close();
     folder.close();
   }

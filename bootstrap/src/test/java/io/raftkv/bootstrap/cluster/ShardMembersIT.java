@@ -96,7 +96,7 @@ final class ShardMembersIT {
     }
   }
 
-  /** In the end, the only quorum is the two replicas that came for a dead and a wiped founder. */
+  /** The last quorum is the two replicas that came for a dead and a wiped founder. */
   @Test
   void aShardOutlivesItsFounders() throws IOException {
     assertEquals(201, admin.node().client().put("kept-1", "before").status());
