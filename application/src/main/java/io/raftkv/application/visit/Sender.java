@@ -6,7 +6,7 @@ import io.raftkv.domain.access.Authority;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a group has to know of the caller of a request. The caller was admitted before.
+ * The caller of a request, as far as a group has to know it. The caller was admitted before.
  *
  * @param authority what the caller's writes carry; null if the server requires no credentials
  * @param directoryRevision the revision of the directory by which the caller was judged

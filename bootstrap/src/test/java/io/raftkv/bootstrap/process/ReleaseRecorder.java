@@ -124,11 +124,31 @@ final class ReleaseRecorder {
       awaitStage(node, "ended");
       var _ = split(node, "moved/");
       assertEquals(201, client.put("moved%2F2", "after", "Idempotency-Key", "job/1").status());
+      writeOverShards(client, "kept/1/");
       assertEquals(200, client.call("POST", "/admin/snapshot", "").status());
+      writeOverShards(client, "kept/2/");
       assertEquals(201, client.put("moved%2F3", "behind the snapshot").status());
       node.process().killHard();
     }
     release.pack(ReleasedData.SHARDED, work.resolve(ReleasedData.SHARDED));
+    expected.setProperty(ReleasedData.SHARDED, "kept/2/");
+  }
+
+  /** Keeps a prefix together, and writes to two groups in one transaction. */
+  private static void writeOverShards(ServerClient client, String prefix)
+      throws IOException, InterruptedException {
+    assertEquals(
+        200,
+        client
+            .call("POST", "/cluster/shards/together", "{\"prefix\":\"" + prefix + "\"}")
+            .status());
+    String batch =
+        """
+    {"operations":[{"op":"put","key":"both","value":"%s"},
+      {"op":"put","key":"moved/both","value":"%s"}]}
+    """
+            .formatted(prefix, prefix);
+    assertEquals(200, client.call("POST", "/batch", batch).status());
   }
 
   /** Gives the keys with the prefix a shard, and returns its number once it serves them. */

@@ -187,6 +187,12 @@ final class ReleasedFoldersIT {
         assertEquals("before", client.get("/keys/moved%2F1").text());
         assertEquals("after", client.get("/keys/moved%2F2").text());
         assertEquals("behind the snapshot", client.get("/keys/moved%2F3").text());
+        String last = release.expected().getProperty(ReleasedData.SHARDED);
+        if (last != null) { // the release knew transactions over shards
+          assertEquals(last, client.get("/keys/both").text());
+          assertEquals(last, client.get("/keys/moved%2Fboth").text());
+          assertTrue(client.get("/cluster/shards/together").text().contains(last));
+        }
         assertEquals(200, client.call("DELETE", "/leases/a1", "").status());
         assertEquals(404, client.get("/keys/moved%2F1").status());
         node.process().killHard();

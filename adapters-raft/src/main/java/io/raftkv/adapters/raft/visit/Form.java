@@ -1,21 +1,15 @@
 package io.raftkv.adapters.raft.visit;
 
-import io.raftkv.domain.access.KeyDigest;
-import io.raftkv.domain.key.Key;
-import io.raftkv.domain.key.Value;
-import io.raftkv.domain.state.VersionedValue;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -35,7 +29,7 @@ interface Form {
   }
 
   /** The forms that are known so far. Those of records refer to each other. */
-  Map<Type, Form> KNOWN = new ConcurrentHashMap<>(basics());
+  Map<Type, Form> KNOWN = new ConcurrentHashMap<>(PlainForms.all());
 
   /** Returns the form of a type. Fails if the type has none, which is a fault of this program. */
   static Form of(Type type) {
@@ -73,113 +67,6 @@ interface Form {
       }
     }
     throw new IllegalArgumentException("there is no form for " + type);
-  }
-
-  private static Map<Type, Form> basics() {
-    Form number = new Basic(0L, (v, out) -> out.room(8).putLong((Long) v), ByteBuffer::getLong);
-    Form small = new Basic(0, (v, out) -> out.room(4).putInt((Integer) v), ByteBuffer::getInt);
-    Form flag =
-        new Basic(
-            false, (v, out) -> out.room(1).put((byte) ((Boolean) v ? 1 : 0)), in -> in.get() != 0);
-    Form bytes = new Basic(null, (v, out) -> put((byte[]) v, out), Form::bytes);
-    return Map.ofEntries(
-        Map.entry(long.class, number),
-        Map.entry(Long.class, number),
-        Map.entry(int.class, small),
-        Map.entry(Integer.class, small),
-        Map.entry(boolean.class, flag),
-        Map.entry(Boolean.class, flag),
-        Map.entry(byte[].class, nullable(bytes)),
-        Map.entry(
-            String.class,
-            nullable(
-                new Basic(
-                    null,
-                    (v, out) -> put(((String) v).getBytes(StandardCharsets.UTF_8), out),
-                    in -> new String(bytes(in), StandardCharsets.UTF_8)))),
-        Map.entry(
-            UUID.class,
-            nullable(
-                new Basic(
-                    null,
-                    (v, out) ->
-                        out.room(16)
-                            .putLong(((UUID) v).getMostSignificantBits())
-                            .putLong(((UUID) v).getLeastSignificantBits()),
-                    in -> new UUID(in.getLong(), in.getLong())))),
-        Map.entry(
-            Duration.class,
-            nullable(
-                new Basic(
-                    null,
-                    (v, out) ->
-                        out.room(12)
-                            .putLong(((Duration) v).toSeconds())
-                            .putInt(((Duration) v).toNanosPart()),
-                    in -> Duration.ofSeconds(in.getLong(), in.getInt())))),
-        Map.entry(
-            KeyDigest.class,
-            nullable(
-                new Basic(
-                    null,
-                    (v, out) -> ((KeyDigest) v).writeTo(sized(KeyDigest.BYTES, out)),
-                    in -> KeyDigest.wrap(bytes(in))))),
-        Map.entry(
-            Key.class,
-            nullable(
-                new Basic(
-                    null,
-                    (v, out) -> ((Key) v).writeTo(sized(((Key) v).size(), out)),
-                    in -> Key.wrap(bytes(in))))),
-        Map.entry(
-            Value.class,
-            nullable(
-                new Basic(
-                    null,
-                    (v, out) -> ((Value) v).writeTo(sized(((Value) v).size(), out)),
-                    in -> Value.wrap(bytes(in))))),
-        Map.entry(
-            VersionedValue.class,
-            nullable(
-                new Basic(null, (v, out) -> put((VersionedValue) v, out), Form::versionedValue))));
-  }
-
-  private static ByteBuffer sized(int bytes, Sink out) {
-    return out.room(4 + bytes).putInt(bytes);
-  }
-
-  private static void put(byte[] bytes, Sink out) {
-    sized(bytes.length, out).put(bytes);
-  }
-
-  private static byte[] bytes(ByteBuffer in) {
-    int length = in.getInt();
-    if (length < 0 || length > in.remaining()) {
-      throw new IllegalArgumentException("a length of " + length);
-    }
-    byte[] bytes = new byte[length];
-    in.get(bytes);
-    return bytes;
-  }
-
-  private static void put(VersionedValue versioned, Sink out) {
-    out.room(40)
-        .putLong(versioned.version())
-        .putLong(versioned.createRevision())
-        .putLong(versioned.modRevision())
-        .putLong(versioned.deadlineMillis())
-        .putLong(versioned.lease());
-    of(Value.class).write(versioned.isTombstone() ? null : versioned.value(), out);
-  }
-
-  private static VersionedValue versionedValue(ByteBuffer in) {
-    long version = in.getLong();
-    long createRevision = in.getLong();
-    long modRevision = in.getLong();
-    long deadlineMillis = in.getLong();
-    long lease = in.getLong();
-    Value value = (Value) of(Value.class).read(in);
-    return VersionedValue.copy(value, version, createRevision, modRevision, deadlineMillis, lease);
   }
 
   /** Returns the form of values that may be null, which a byte says. */
@@ -224,9 +111,9 @@ interface Form {
   private static Form constant(Class<?> type) {
     return new Basic(
         null,
-        (v, out) -> put(((Enum<?>) v).name().getBytes(StandardCharsets.UTF_8), out),
+        (v, out) -> PlainForms.put(((Enum<?>) v).name().getBytes(StandardCharsets.UTF_8), out),
         in -> {
-          String name = new String(bytes(in), StandardCharsets.UTF_8);
+          String name = new String(PlainForms.bytes(in), StandardCharsets.UTF_8);
           for (Object constant : type.getEnumConstants()) {
             if (((Enum<?>) constant).name().equals(name)) {
               return constant;

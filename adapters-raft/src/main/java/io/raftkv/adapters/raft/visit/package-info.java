@@ -1,2 +1,3 @@
-/** How the questions about shards and their answers travel between nodes. */
+/** The encoding of the questions about shards and their answers. */
+@org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.raft.visit;

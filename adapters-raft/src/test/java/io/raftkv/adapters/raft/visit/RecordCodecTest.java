@@ -18,10 +18,13 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardStep;
+import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,11 +67,21 @@ final class RecordCodecTest {
     }
   }
 
+  /** Names and the order of components are the format, so a refactoring could break an upgrade. */
   @Test
-  void everyPartOfAMessageHasAForm() {
+  void messagesKeepTheirShapes() throws IOException {
     walk(Visit.class);
     walk(VisitReply.class);
-    assertTrue(shapes.size() > 100);
+    Path file = Path.of("src/test/resources/visits.txt");
+    for (String known : Files.readAllLines(file)) {
+      assertTrue(
+          shapes.stream().anyMatch(shape -> shape.startsWith(known)),
+          "other versions rely on this; only add components at its end: " + known);
+    }
+    if (Boolean.getBoolean("raftkv.rewrite")) {
+      Files.write(file, shapes);
+    }
+    assertEquals(List.copyOf(shapes), Files.readAllLines(file), "run with -Draftkv.rewrite=true");
   }
 
   /** Notes the shape of the type and of all that it contains. Fails if one has no form. */
