@@ -25,7 +25,6 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.Retention;
-import io.raftkv.testkit.history.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -1,7 +1,5 @@
 package io.raftkv.application.api;
 
-import io.raftkv.domain.state.View;
-import io.raftkv.testkit.history.Reply;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -9,7 +9,6 @@ import io.raftkv.application.visit.WatchReply.Note;
 import io.raftkv.application.visit.WatchVisit;
 import io.raftkv.domain.state.Changes;
 import io.raftkv.domain.state.KeyChange;
-import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

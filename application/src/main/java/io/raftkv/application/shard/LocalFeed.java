@@ -17,8 +17,6 @@ import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.MoveJournal;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.domain.state.Territory;
-import io.raftkv.testkit.history.Verdict;
-import java.io.Reader;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;

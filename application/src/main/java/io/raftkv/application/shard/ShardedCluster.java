@@ -1,10 +1,8 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.protocol.v1.Election;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
