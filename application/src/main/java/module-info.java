@@ -35,6 +35,10 @@ module io.raftkv.application {
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
       io.raftkv.testkit;
+  exports io.raftkv.application.lock to
+      io.raftkv.testkit;
+  exports io.raftkv.application.rooted to
+      io.raftkv.testkit;
   exports io.raftkv.application.service to
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
