@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.Origin;
+import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.ShardMover;
 import io.raftkv.application.shard.ShardedStores;
 import io.raftkv.domain.command.Command;
@@ -79,8 +81,11 @@ abstract class ShardsTestCase {
         .join();
   }
 
+  /** Returns the state of a group, with all that was written through other nodes. */
   StateMachine state(long shard) {
-    return Objects.requireNonNull(groups.of(shard)).stateMachine();
+    Group group = Objects.requireNonNull(groups.of(shard));
+    group.readGate().whenReadable(ReadConsistency.LINEARIZABLE).join();
+    return group.stateMachine();
   }
 
   Outcome step(ShardStep step) {

@@ -2,7 +2,7 @@ package io.raftkv.application.api;
 
 import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.Shard.Stage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -119,7 +119,7 @@ public interface Shards {
   record View(
       long id,
       @Nullable KeyRange range,
-      Shard.@Nullable Stage stage,
+      @Nullable Stage stage,
       long sinceMillis,
       long keys,
       long memoryBytes,

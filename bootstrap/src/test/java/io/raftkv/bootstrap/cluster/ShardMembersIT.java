@@ -169,6 +169,13 @@ final class ShardMembersIT {
           probe.call("a write of " + name + " at " + node, () -> client.put(name, "v"));
           probe.call("a read of " + name + " at " + node, () -> client.read(name));
         }
+        // Keys of its own, so that the transactions of the nodes are not in each other's way.
+        String batch =
+            """
+    {"operations":[{"op":"put","key":"k-a%s","value":"v"},{"op":"delete","key":"k-b%s"}]}
+    """
+                .formatted(node, node);
+        probe.call("a batch over both at " + node, () -> client.post("/batch", batch));
       }
       probe.awaitServed();
       Answer revoked = root.call("DELETE", "/auth/api-keys/" + key.text("id"), "");

@@ -55,6 +55,9 @@ public final class ShardRecovery {
    */
   public record Gap(KeyRange range, @Nullable Shard shard) {}
 
+  /** Creates a recovery that has read no replica yet. */
+  public ShardRecovery() {}
+
   /**
    * Reads a replica. A shard's replica that cannot be used is left out, with a note.
    *
