@@ -204,7 +204,11 @@ final class Membership {
     if (!(removed instanceof ChangeReply.Done) || info == null) {
       return removed;
     }
-    LOG.warn("{} has lost its data; it was removed, and joins again as a new member", nodeId);
+    if (group.isEmpty()) {
+      LOG.warn("{} has lost its data; it was removed, and joins again as a new member", nodeId);
+    } else {
+      LOG.warn("{} was removed from {}: it has lost its data, and joins again", nodeId, group);
+    }
     return admit(replica, info.members(), nodeId, address);
   }
 
