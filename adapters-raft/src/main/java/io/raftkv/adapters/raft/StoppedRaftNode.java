@@ -9,6 +9,7 @@ import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.MemberFile;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.StoppedMember;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
@@ -56,7 +57,7 @@ public final class StoppedRaftNode implements StoppedMember {
         throw new IOException(file.path() + " is missing");
       }
       return member;
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       throw new IOException(e.getMessage(), e); // written since identity() read it
     }
   }
@@ -74,7 +75,7 @@ public final class StoppedRaftNode implements StoppedMember {
   }
 
   @Override
-  public Log read(long after, Consumer<LogEntry> batches) throws IOException, NewerFormatException {
+  public Log read(long after, Consumer<LogEntry> batches) throws IOException, UnreadableBytesException {
     Member member = member();
     Path movedLog = log(aside(member));
     Path folder = Files.exists(movedLog) ? movedLog : log(group(member));

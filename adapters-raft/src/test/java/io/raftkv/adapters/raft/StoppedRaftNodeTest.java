@@ -16,6 +16,7 @@ import io.raftkv.adapters.raft.member.MemberFile;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.StoppedMember;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
@@ -120,7 +121,7 @@ final class StoppedRaftNodeTest {
   }
 
   @Test
-  void readsTheBatchesAfterASnapshot() throws IOException, NewerFormatException {
+  void readsTheBatchesAfterASnapshot() throws IOException, UnreadableBytesException {
     fill(segment());
     assertEquals(new StoppedMember.Identity("n1", CLUSTER.toString(), false), node.identity());
     assertNull(node.objection());
@@ -134,7 +135,7 @@ final class StoppedRaftNodeTest {
   }
 
   @Test
-  void tornTailIsReportedAndLeftInPlace() throws IOException, NewerFormatException {
+  void tornTailIsReportedAndLeftInPlace() throws IOException, UnreadableBytesException {
     int sound = segment().size();
     LogBytes torn = segment().batch(2, 4, "c".getBytes(StandardCharsets.UTF_8));
     byte[] bytes = Arrays.copyOf(torn.bytes(), torn.size() - 1);
@@ -153,7 +154,7 @@ final class StoppedRaftNodeTest {
   }
 
   @Test
-  void reportsTheLastAcknowledgedEntry() throws IOException, NewerFormatException {
+  void reportsTheLastAcknowledgedEntry() throws IOException, UnreadableBytesException {
     fill(segment());
     Path group = Objects.requireNonNull(log.getParent());
     FlushMark.create(group, new LogPosition(2, 7), LogPosition.NONE).close();
@@ -172,7 +173,7 @@ final class StoppedRaftNodeTest {
   }
 
   @Test
-  void damageIsReportedWithItsPosition() throws IOException, NewerFormatException {
+  void damageIsReportedWithItsPosition() throws IOException, UnreadableBytesException {
     Path open = fill(segment());
     byte[] bytes = segment().bytes();
     bytes[20] ^= 1;
@@ -198,7 +199,7 @@ final class StoppedRaftNodeTest {
   }
 
   @Test
-  void reportsWhyTheNodeCannotStart() throws IOException, NewerFormatException {
+  void reportsWhyTheNodeCannotStart() throws IOException, UnreadableBytesException {
     assertNull(node.identity());
     Path open = fill(segment());
     file.write(MEMBER.markedRemoved());
@@ -216,7 +217,7 @@ final class StoppedRaftNodeTest {
   }
 
   @Test
-  void logThatWasSetAsideCanStillBeRead() throws IOException, NewerFormatException {
+  void logThatWasSetAsideCanStillBeRead() throws IOException, UnreadableBytesException {
     fill(segment());
     String aside = node.setLogAside();
     assertEquals(aside, node.setLogAside());

@@ -1,10 +1,7 @@
 package io.raftkv.application.port;
 
-/**
- * Thrown when bytes have a format that only a later version of RaftKV knows. The bytes are not
- * damaged. So the program must neither skip nor replace them, but stop and report this message.
- */
-public final class NewerFormatException extends MalformedBytesException {
+/** Thrown when bytes have a format that only a later version of RaftKV knows. */
+public final class NewerFormatException extends UnreadableBytesException {
   private static final long serialVersionUID = 1;
 
   private final int format;
@@ -29,7 +26,7 @@ public final class NewerFormatException extends MalformedBytesException {
     this.newest = newest;
   }
 
-  /** Returns the same exception with the file or entry that contains the bytes. */
+  @Override
   public NewerFormatException in(String place) {
     return new NewerFormatException(place, format, newest);
   }

@@ -77,10 +77,10 @@ public interface StoppedMember {
    * itself have no batch. If the log is damaged, the batches before the damage have been passed on.
    *
    * @param after the last entry that is read but not passed on
-   * @throws NewerFormatException if a later version has written an entry
+   * @throws UnreadableBytesException if a key is missing, or a later version has written an entry
    * @throws IOException if a file cannot be read
    */
-  Log read(long after, Consumer<LogEntry> batches) throws IOException, NewerFormatException;
+  Log read(long after, Consumer<LogEntry> batches) throws IOException, UnreadableBytesException;
 
   /**
    * Returns what prevents the node from starting, apart from its snapshots and log entries; null if

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.log;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,14 +34,14 @@ public final class BatchReader {
    * Reads the whole log in the folder. An entry whose checksum is right, but whose batch this
    * version cannot read, counts as damage: the entries after it cannot be applied.
    *
-   * @throws NewerFormatException if a later version has written an entry
+   * @throws UnreadableBytesException if a key is missing, or a later version has written an entry
    * @throws IOException if a file cannot be read
    */
-  public LogScan.Result read(Path folder) throws IOException, NewerFormatException {
+  public LogScan.Result read(Path folder) throws IOException, UnreadableBytesException {
     LogScan.Result result = new LogScan(folder).run(entry -> take(entry, folder));
     return switch (fault) {
       case null -> result;
-      case NewerFormatException newer -> throw newer;
+      case UnreadableBytesException unreadable -> throw unreadable;
       default -> new LogScan.Result.Damaged(folder + ": " + fault.getMessage());
     };
   }
@@ -55,7 +56,7 @@ public final class BatchReader {
               entry.getTerm(),
               entry.getIndex(),
               codec.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())));
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       fault = e.in("entry " + entry.getIndex() + " in " + folder);
     } catch (MalformedBytesException e) {
       fault =

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.log;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.EarlierEntries;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ public final class EarlierBatches implements EarlierEntries {
 
   @Override
   public void read(long first, long last, Consumer<LogEntry> into)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     Consumer<LogEntry> wanted =
         entry -> {
           if (entry.index() <= last) {

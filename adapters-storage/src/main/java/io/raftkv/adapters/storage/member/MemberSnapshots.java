@@ -14,6 +14,7 @@ import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.EarlierEntries;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.application.port.SnapshotObserver;
 import io.raftkv.application.port.SnapshotStore;
@@ -114,7 +115,7 @@ public final class MemberSnapshots implements SnapshotStore {
       }
       opened = true;
       return new Opened.Loaded(loaded);
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       return new Opened.Refused(String.valueOf(e.getMessage()));
     } finally {
       if (!opened) {
@@ -129,7 +130,7 @@ public final class MemberSnapshots implements SnapshotStore {
    * from an older one, would silently lose data.
    */
   private @Nullable String damageBeforeTheFirstStart(SnapshotFolder folder)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     List<SnapshotFolder.Stored> stored = folder.newestFirst();
     if (stored.isEmpty() && Files.exists(dataFolder.resolve(DataFolderNames.RESTORING))) {
       return "the restore of " + dataFolder + " was interrupted; run raftkv restore again";
@@ -154,7 +155,7 @@ public final class MemberSnapshots implements SnapshotStore {
    */
   private static @Nullable View loadNewest(
       SnapshotFolder folder, ReplicatedState state, EarlierEntries entries)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     SnapshotHeader reached = new HistoryReplay(folder, state, entries).run();
     if (reached != null) {
       return reached.view();

@@ -10,6 +10,7 @@ import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -88,7 +89,7 @@ public final class Dump {
       case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
         try (folder) {
           yield ofLog(folder.log(), folder.snapshots(), range, sink, progress);
-        } catch (NewerFormatException e) {
+        } catch (UnreadableBytesException e) {
           yield new Result.Unusable(String.valueOf(e.getMessage()));
         }
       }
@@ -97,7 +98,7 @@ public final class Dump {
 
   /** Shows the log in these folders. */
   static Result ofLog(Folder log, Folder snapshots, Range range, DumpSink sink, Progress progress)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     List<SegmentFile> segments =
         SegmentFile.list(log).stream().filter(segment -> segment.firstIndex() > 0).toList();
     int first = Math.max(0, Recovery.firstNeeded(segments, range.fromIndex() - 1));
@@ -110,14 +111,14 @@ public final class Dump {
    * Returns the durable mark, or 0 if a snapshot reaches it: its entries need not be in the log.
    */
   private static long proven(Folder log, Folder snapshots)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     List<SnapshotFolder.Stored> stored = new SnapshotFolder(snapshots).newestFirst();
     long marked = DurableMark.read(log);
     return !stored.isEmpty() && stored.getFirst().index() >= marked ? 0 : marked;
   }
 
   private Result segments(Folder log, List<SegmentFile> segments, long proven)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     long bytes = 0;
     for (SegmentFile segment : segments) {
       bytes += size(log, segment.name());
@@ -149,7 +150,7 @@ public final class Dump {
   }
 
   private SegmentReader.End segment(Folder log, SegmentFile segment, boolean last, long proven)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     sink.segment(log.describe(segment.name()));
     return new SegmentReader(log, segment, last, proven).read(this::record);
   }
@@ -187,14 +188,14 @@ public final class Dump {
     }
     try {
       return ofFile(ReadOnlyFolder.holding(file, progress), name.toString(), range, sink, progress);
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       return new Result.Unusable(String.valueOf(e.getMessage()));
     }
   }
 
   /** Shows a file of the folder. */
   static Result ofFile(Folder folder, String name, Range range, DumpSink sink, Progress progress)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     ByteBuffer beginning = ByteBuffer.allocate(BEGINNING_BYTES);
     try (DiskFile file = folder.openToRead(name)) {
       file.read(beginning, 0);

@@ -9,6 +9,7 @@ import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.state.StateCheck;
 import java.io.IOException;
@@ -54,7 +55,7 @@ final class FileReports implements RecoveryTarget {
 
   @Override
   public SnapshotHeader load(SnapshotFolder folder, SnapshotFolder.Stored stored)
-      throws IOException, MalformedSnapshotException, NewerFormatException {
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     String file = folder.describe(stored);
     try {
       SnapshotHeader header = folder.load(stored, new StateCheck());
@@ -96,7 +97,7 @@ final class FileReports implements RecoveryTarget {
   }
 
   /** Returns the report on a snapshot, which is read if it has not been read yet. */
-  FileReport of(SnapshotFolder.Stored stored) throws NewerFormatException {
+  FileReport of(SnapshotFolder.Stored stored) throws UnreadableBytesException {
     if (!reports.containsKey(stored.name())) {
       try {
         var _ = load(snapshots, stored);
@@ -113,7 +114,7 @@ final class FileReports implements RecoveryTarget {
    * @param last whether the segment is the last one
    * @param provenIndex the index of an entry that is known to have been durable, as all before it
    */
-  FileReport of(SegmentFile segment, boolean last, long provenIndex) throws NewerFormatException {
+  FileReport of(SegmentFile segment, boolean last, long provenIndex) throws UnreadableBytesException {
     if (!reports.containsKey(segment.name())) {
       try {
         segmentRead(

@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.StoppedMember;
 import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.state.View;
@@ -88,7 +89,7 @@ public final class LostQuorum {
       throws IOException {
     try {
       return recover(new LostQuorum(dataFolder, member, new SeedState(), false), dryRun, progress);
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
     }
   }
@@ -97,13 +98,13 @@ public final class LostQuorum {
   static Result read(Path dataFolder, StoppedMember member, SeedState into) throws IOException {
     try {
       return recover(new LostQuorum(dataFolder, member, into, true), true, Progress.NONE);
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
     }
   }
 
   private static Result recover(LostQuorum node, boolean dryRun, Progress progress)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     Path dataFolder = node.dataFolder;
     String objection = OfflineFolder.objection(dataFolder);
     if (objection != null) {
@@ -132,7 +133,7 @@ public final class LostQuorum {
   }
 
   private Result run(StoppedMember.Identity identity, boolean dryRun, Progress progress)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     Path path = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
     Folder read = new ReadOnlyFolder(NioFolder.existing(path), Files.isDirectory(path), progress);
     SnapshotFolder snapshots = new SnapshotFolder(read);
@@ -182,7 +183,7 @@ public final class LostQuorum {
    * Loads the newest sound snapshot. Returns the index of its last entry, or 0 without a snapshot.
    */
   private long load(SnapshotFolder snapshots, Progress progress)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     for (SnapshotFolder.Stored stored : snapshots.newestFirst()) {
       try {
         progress.expect(snapshots.bytes(stored));

@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.StoppedMember;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,14 +42,14 @@ public final class MemberVerification {
     try {
       StoppedMember.Identity identity = member.identity();
       return identity == null ? new Result.NoMember() : of(dataFolder, identity, member, progress);
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       return new Result.Unusable(String.valueOf(e.getMessage()));
     }
   }
 
   private static Result of(
       Path dataFolder, StoppedMember.Identity identity, StoppedMember member, Progress progress)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     return switch (OfflineFolder.open(dataFolder, progress)) {
       case OfflineFolder.Result.Unusable(String reason) -> new Result.Unusable(reason);
       case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
@@ -66,7 +67,7 @@ public final class MemberVerification {
       StoppedMember.Identity identity,
       StoppedMember member,
       Progress progress)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     SnapshotFolder stored = new SnapshotFolder(folder.snapshots());
     FileReports reports = new FileReports(folder.log(), folder.snapshots(), stored, progress);
     for (SnapshotFolder.Stored one : stored.newestFirst()) {

@@ -7,6 +7,7 @@ import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.state.View;
 import java.io.Closeable;
 import java.io.IOException;
@@ -79,12 +80,12 @@ public final class Migration {
           ? new Result.Refused(
               dataFolder + " is in use by a running server; stop that first: kill -TERM, and wait")
           : new Migration(dataFolder, progress).run(log, snapshots);
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
     }
   }
 
-  private Result run(Folder log, Folder snapshotFiles) throws IOException, NewerFormatException {
+  private Result run(Folder log, Folder snapshotFiles) throws IOException, UnreadableBytesException {
     SeedState state = new SeedState();
     Folder logRead = new ReadOnlyFolder(log, true, progress);
     SnapshotFolder read = new SnapshotFolder(new ReadOnlyFolder(snapshotFiles, true, progress));

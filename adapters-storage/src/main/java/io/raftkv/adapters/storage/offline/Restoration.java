@@ -8,6 +8,7 @@ import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.state.StateCheck;
 import java.io.Closeable;
@@ -91,8 +92,8 @@ public final class Restoration {
       progress.expect(2 * snapshot.size());
       var _ = SnapshotReader.load(new SnapshotFolder.FileSource(snapshot), new StateCheck());
       return into(dataFolder, file.toString(), new SnapshotFolder.FileSource(snapshot), true);
-    } catch (NewerFormatException e) {
-      return newer(file.toString(), e);
+    } catch (UnreadableBytesException e) {
+      return unreadable(file.toString(), e);
     } catch (MalformedSnapshotException e) {
       return malformed(file.toString(), e);
     }
@@ -177,8 +178,8 @@ public final class Restoration {
           adopted.bytes(),
           SnapshotSummary.of(adopted.header()),
           adopted.directory());
-    } catch (NewerFormatException e) {
-      return newer(from, e);
+    } catch (UnreadableBytesException e) {
+      return unreadable(from, e);
     } catch (MalformedSnapshotException e) {
       return malformed(from, e);
     }
@@ -189,7 +190,7 @@ public final class Restoration {
         name + " is in use by a server or another restore; restore into a new folder");
   }
 
-  static Result newer(String from, NewerFormatException e) {
+  static Result unreadable(String from, UnreadableBytesException e) {
     return new Result.Refused(String.valueOf(e.in(from).getMessage()));
   }
 

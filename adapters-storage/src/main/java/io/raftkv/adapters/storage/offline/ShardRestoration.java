@@ -8,6 +8,7 @@ import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
@@ -123,8 +124,8 @@ public final class ShardRestoration {
       return backup.layout().held().isAll()
           ? use.of(new ShardRestoration(backup, header))
           : new Restoration.Result.Refused(partial(from));
-    } catch (NewerFormatException e) {
-      return Restoration.newer(from, e);
+    } catch (UnreadableBytesException e) {
+      return Restoration.unreadable(from, e);
     } catch (MalformedSnapshotException e) {
       return Restoration.malformed(from, e);
     } catch (UncheckedIOException e) {

@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.DirectoryEntry;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
@@ -29,7 +30,7 @@ final class SnapshotDump implements StateSink {
   }
 
   static Dump.Result of(Folder folder, String name, long limit, DumpSink sink)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     SnapshotDump dump = new SnapshotDump(sink, limit);
     try (DiskFile file = folder.openToRead(name)) {
       SnapshotFolder.FileSource source = new SnapshotFolder.FileSource(file);
@@ -47,7 +48,7 @@ final class SnapshotDump implements StateSink {
               },
               opening);
       return new Dump.Result.Whole(Math.min(dump.keys(), limit));
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       throw e.in(folder.describe(name));
     } catch (MalformedSnapshotException e) {
       return dump.isEnough()

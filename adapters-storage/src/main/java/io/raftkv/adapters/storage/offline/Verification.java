@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ public final class Verification {
       case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
         try (folder) {
           yield new Result.Verified(of(folder.log(), folder.snapshots(), progress));
-        } catch (NewerFormatException e) {
+        } catch (UnreadableBytesException e) {
           yield new Result.Unusable(String.valueOf(e.getMessage()));
         }
       }
@@ -57,13 +58,13 @@ public final class Verification {
 
   /** Verifies these folders, which nobody may change meanwhile. */
   static FolderReport of(Folder log, Folder snapshots, Progress progress)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     SnapshotFolder stored = new SnapshotFolder(snapshots);
     FileReports reports = new FileReports(log, snapshots, stored, progress);
     return new Verification(log, stored, reports).report(OtherFiles.notes(log, snapshots));
   }
 
-  private FolderReport report(List<String> notes) throws IOException, NewerFormatException {
+  private FolderReport report(List<String> notes) throws IOException, UnreadableBytesException {
     List<SnapshotFolder.Stored> stored = snapshots.newestFirst();
     List<SegmentFile> all = SegmentFile.list(log);
     List<SegmentFile> segments = all.stream().filter(one -> one.firstIndex() > 0).toList();
@@ -95,7 +96,7 @@ public final class Verification {
     return new FolderReport(ofSnapshots, ofSegments, marked, damage, notes, start);
   }
 
-  private FolderReport.Start start() throws NewerFormatException {
+  private FolderReport.Start start() throws UnreadableBytesException {
     try {
       return switch (new Recovery(log, snapshots, reports).run()) {
         case Recovery.Result.Recovered recovered ->
@@ -108,7 +109,7 @@ public final class Verification {
     }
   }
 
-  private void readMark() throws NewerFormatException {
+  private void readMark() throws UnreadableBytesException {
     try {
       marked = DurableMark.read(log);
       long bad = DurableMark.firstBadSlot(log);

@@ -7,6 +7,7 @@ import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
@@ -100,11 +101,11 @@ public final class Recovery {
   /**
    * Reads the snapshot and the log, and decides whether the state is complete.
    *
-   * @throws NewerFormatException if a later version wrote one of the files or entries; the older
+   * @throws UnreadableBytesException if a key is missing, or a later version wrote one of the files or entries; the older
    *     ones alone would make a state that never existed
    * @throws IOException if a file cannot be read
    */
-  public Result run() throws IOException, NewerFormatException {
+  public Result run() throws IOException, UnreadableBytesException {
     long base = newestValidSnapshot();
     long marked = DurableMark.read(log);
     List<SegmentFile> segments = SegmentFile.list(log);
@@ -123,7 +124,7 @@ public final class Recovery {
   /**
    * Loads the newest valid snapshot. Returns the index of its last entry, or 0 without a snapshot.
    */
-  private long newestValidSnapshot() throws IOException, NewerFormatException {
+  private long newestValidSnapshot() throws IOException, UnreadableBytesException {
     for (SnapshotFolder.Stored stored : snapshots.newestFirst()) {
       try {
         return target.load(snapshots, stored).view().appliedIndex();
@@ -153,7 +154,7 @@ public final class Recovery {
   }
 
   private Result replay(List<SegmentFile> segments, long base, long marked)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     long next = base + 1;
     OpenEnd open = null;
     Unproven unproven = null;

@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.state.StateLoader;
@@ -20,11 +21,11 @@ public interface RecoveryTarget {
   /**
    * Loads the snapshot, whole or not at all.
    *
-   * @throws NewerFormatException if a later version wrote the snapshot; no other may be tried then
+   * @throws UnreadableBytesException if a key is missing, or a later version wrote the snapshot; no other may be tried then
    * @throws MalformedSnapshotException if the snapshot is damaged; an older one may be tried then
    */
   SnapshotHeader load(SnapshotFolder snapshots, SnapshotFolder.Stored stored)
-      throws IOException, MalformedSnapshotException, NewerFormatException;
+      throws IOException, MalformedSnapshotException, UnreadableBytesException;
 
   /** Applies the next entry. */
   void apply(LogEntry entry);
@@ -46,7 +47,7 @@ public interface RecoveryTarget {
     return new RecoveryTarget() {
       @Override
       public SnapshotHeader load(SnapshotFolder snapshots, SnapshotFolder.Stored stored)
-          throws IOException, MalformedSnapshotException, NewerFormatException {
+          throws IOException, MalformedSnapshotException, UnreadableBytesException {
         if (reached != null && reached.view().appliedIndex() == stored.index()) {
           return reached;
         }

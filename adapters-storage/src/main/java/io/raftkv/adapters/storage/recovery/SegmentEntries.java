@@ -6,6 +6,7 @@ import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.application.port.EarlierEntries;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class SegmentEntries implements EarlierEntries {
 
   @Override
   public void read(long first, long last, Consumer<LogEntry> into)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     for (SegmentFile segment : segments(first, last)) {
       var _ = // the recovery reads the end again, and decides whether it is sound
           new SegmentReader(folder, segment, true, 0)

@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.codec.MalformedBatchException;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -94,10 +95,10 @@ public final class SegmentReader {
   /**
    * Passes the entries to the sink in order, and returns how the segment ends.
    *
-   * @throws NewerFormatException if a later version wrote the segment or one of its entries; the
+   * @throws UnreadableBytesException if a key is missing, or a later version wrote the segment or one of its entries; the
    *     sink has received the entries before that one
    */
-  public End read(Sink sink) throws IOException, NewerFormatException {
+  public End read(Sink sink) throws IOException, UnreadableBytesException {
     try (DiskFile disk = folder.openToRead(file.name());
         Arena arena = Arena.ofConfined()) {
       long size = disk.size();
@@ -116,15 +117,15 @@ public final class SegmentReader {
     }
   }
 
-  private @Nullable String faultOfHeader(ByteBuffer header, long size) throws NewerFormatException {
+  private @Nullable String faultOfHeader(ByteBuffer header, long size) throws UnreadableBytesException {
     try {
       return RecordFormat.faultOfHeader(header, size, file.firstIndex());
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       throw e.in(folder.describe(file.name()));
     }
   }
 
-  private End scan(ByteBuffer segment, Sink sink) throws NewerFormatException {
+  private End scan(ByteBuffer segment, Sink sink) throws UnreadableBytesException {
     int at = RecordFormat.SEGMENT_HEADER_BYTES;
     long next = file.firstIndex();
     CRC32C chain = new CRC32C();
@@ -141,7 +142,7 @@ public final class SegmentReader {
       try {
         LogEntry entry = new LogEntry(next, BatchDecoder.decode(segment.slice(payload, length)));
         sink.entry(entry, at, RecordFormat.durableIndex(segment, at));
-      } catch (NewerFormatException e) {
+      } catch (UnreadableBytesException e) {
         throw e.in("entry " + next + " in " + folder.describe(file.name()));
       } catch (MalformedBatchException e) {
         return corrupt(at, "entry " + next + " cannot be read: " + e.getMessage(), next);

@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.GradualRemoval;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateImage;
@@ -99,11 +100,11 @@ public final class SnapshotFolder {
   /**
    * Loads and checks the whole snapshot.
    *
-   * @throws NewerFormatException if a later version wrote the snapshot
+   * @throws UnreadableBytesException if a key is missing, or a later version wrote the snapshot
    * @throws MalformedSnapshotException if the snapshot is damaged, or contradicts its name
    */
   public SnapshotHeader load(Stored stored, StateSink into)
-      throws IOException, MalformedSnapshotException, NewerFormatException {
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     try (DiskFile file = open(stored)) {
       SnapshotHeader header = SnapshotReader.load(new FileSource(file), into);
       if (header.view().appliedIndex() != stored.index()) {
@@ -111,7 +112,7 @@ public final class SnapshotFolder {
             "it holds entry " + header.view().appliedIndex() + ", and its name says another", 0);
       }
       return header;
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       throw e.in(describe(stored));
     }
   }
@@ -119,11 +120,11 @@ public final class SnapshotFolder {
   /**
    * Checks the checksums of the whole snapshot, which is much faster than loading it.
    *
-   * @throws NewerFormatException if a later version wrote the snapshot
+   * @throws UnreadableBytesException if a key is missing, or a later version wrote the snapshot
    * @throws MalformedSnapshotException if the snapshot is damaged
    */
   public SnapshotHeader verify(Stored stored)
-      throws IOException, MalformedSnapshotException, NewerFormatException {
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     try (DiskFile file = open(stored)) {
       return SnapshotReader.verify(new FileSource(file));
     }
@@ -242,7 +243,7 @@ public final class SnapshotFolder {
    * Stores a snapshot from elsewhere. The bytes are checked while they are written, and the file
    * gets its final name only if all are sound. The name is durable on return.
    *
-   * @throws NewerFormatException if a later version wrote the snapshot; the unfinished file is
+   * @throws UnreadableBytesException if a key is missing, or a later version wrote the snapshot; the unfinished file is
    *     removed
    * @throws MalformedSnapshotException if it is not a whole snapshot; the unfinished file is
    *     removed
@@ -250,7 +251,7 @@ public final class SnapshotFolder {
    *     is removed
    */
   public Adopted adopt(SnapshotReader.Source from)
-      throws IOException, MalformedSnapshotException, NewerFormatException {
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     return adopt(from, sink -> sink);
   }
 
@@ -262,12 +263,12 @@ public final class SnapshotFolder {
    *     inspected
    */
   public Adopted adoptSeed(SnapshotReader.Source from, boolean restored)
-      throws IOException, MalformedSnapshotException, NewerFormatException {
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     return adopt(from, sink -> new SeedCopy(sink, restored));
   }
 
   private Adopted adopt(SnapshotReader.Source from, UnaryOperator<SnapshotWriter.Sink> through)
-      throws IOException, MalformedSnapshotException, NewerFormatException {
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     String temporary = PREFIX + "adopted" + SUFFIX + TEMPORARY;
     folder.delete(temporary);
     StateCheck state = new StateCheck();

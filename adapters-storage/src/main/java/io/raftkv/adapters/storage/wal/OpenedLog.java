@@ -15,6 +15,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.ReplicatedState;
 import java.io.Closeable;
 import java.io.IOException;
@@ -118,7 +119,7 @@ final class OpenedLog {
           yield new Result.Opened(new OpenedLog(writer, keeper, threads, lock), ready(recovered));
         }
       };
-    } catch (NewerFormatException e) {
+    } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
     } finally {
       if (!opened) {

@@ -8,6 +8,7 @@ import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.adapters.storage.wal.SampleLog;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -92,12 +93,12 @@ final class DumpTest {
   }
 
   private Dump.Result dump(Dump.Range range, DumpSink sink)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     return Dump.ofLog(disk.folder("wal"), disk.folder("snapshots"), range, sink, Progress.NONE);
   }
 
   private Dump.Result dumpFile(String folder, String name, long limit, DumpSink sink)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     return Dump.ofFile(disk.folder(folder), name, new Dump.Range(0, limit), sink, Progress.NONE);
   }
 
@@ -124,7 +125,7 @@ final class DumpTest {
   }
 
   @Test
-  void allRecordsAreShownInOrder() throws IOException, NewerFormatException {
+  void allRecordsAreShownInOrder() throws IOException, UnreadableBytesException {
     Shown shown = new Shown();
     Dump.Result result = dump(Dump.Range.ALL, shown);
     assertEquals(range(7, SampleLog.ENTRIES), shown.indexes());
@@ -139,7 +140,7 @@ final class DumpTest {
   }
 
   @Test
-  void onlyTheRangeIsShown() throws IOException, NewerFormatException {
+  void onlyTheRangeIsShown() throws IOException, UnreadableBytesException {
     Shown shown = new Shown();
     assertEquals(new Dump.Result.Whole(3), dump(new Dump.Range(17, 3), shown));
     assertEquals(List.of(17L, 18L, 19L), shown.indexes());
@@ -152,7 +153,7 @@ final class DumpTest {
   }
 
   @Test
-  void recordsBeforeTheDamageAreShown() throws IOException, NewerFormatException {
+  void recordsBeforeTheDamageAreShown() throws IOException, UnreadableBytesException {
     String name = segments().get(1);
     byte[] good = bytes("wal", name);
     for (int offset = 0; offset < 4_000; offset += 97) {
@@ -180,7 +181,7 @@ final class DumpTest {
   }
 
   @Test
-  void tornTailIsNotReportedAsDamage() throws IOException, NewerFormatException {
+  void tornTailIsNotReportedAsDamage() throws IOException, UnreadableBytesException {
     String name = segments().getLast();
     byte[] bytes = bytes("wal", name).clone();
     bytes[4_000] = 1;
@@ -193,7 +194,7 @@ final class DumpTest {
   }
 
   @Test
-  void segmentWithAnyNameIsShown() throws IOException, NewerFormatException {
+  void segmentWithAnyNameIsShown() throws IOException, UnreadableBytesException {
     disk.replace("copies", Map.of("copy", bytes("wal", segments().getFirst())));
     Shown shown = new Shown();
     assertEquals(new Dump.Result.Whole(6), dumpFile("copies", "copy", 100, shown));
@@ -226,7 +227,7 @@ final class DumpTest {
   }
 
   @Test
-  void snapshotKeysBeforeTheDamageAreShown() throws IOException, NewerFormatException {
+  void snapshotKeysBeforeTheDamageAreShown() throws IOException, UnreadableBytesException {
     byte[] good = snapshot(1_500);
     change("copies", "backup", good);
     Shown whole = new Shown();

@@ -10,6 +10,7 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.wal.SampleLog;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.state.View;
 import java.io.Closeable;
 import java.io.IOException;
@@ -44,7 +45,7 @@ final class VerificationTest {
     FOLDERS.forEach(name -> good.put(name, disk.contents(name)));
   }
 
-  private FolderReport verify() throws IOException, NewerFormatException {
+  private FolderReport verify() throws IOException, UnreadableBytesException {
     return Verification.of(reading("wal"), reading("snapshots"), Progress.NONE);
   }
 
@@ -80,7 +81,7 @@ final class VerificationTest {
   }
 
   @Test
-  void soundFolderIsReportedCompletely() throws IOException, NewerFormatException {
+  void soundFolderIsReportedCompletely() throws IOException, UnreadableBytesException {
     FolderReport report = verify();
     assertTrue(report.isSound(), report.damage().toString());
     assertEquals(List.of(), report.notes());
@@ -114,7 +115,7 @@ final class VerificationTest {
   @ParameterizedTest
   @ValueSource(strings = {"truncated", "zeroed", "flipped"})
   void reportPredictsTheStartAndChangesNothing(String damage)
-      throws IOException, NewerFormatException {
+      throws IOException, UnreadableBytesException {
     int refused = 0;
     int unsound = 0;
     for (String in : FOLDERS) {
@@ -174,7 +175,7 @@ final class VerificationTest {
   }
 
   @Test
-  void allDamageIsReported() throws IOException, NewerFormatException {
+  void allDamageIsReported() throws IOException, UnreadableBytesException {
     String newest = names("snapshots", "snapshot-").getLast();
     String oldSegment = names("wal", "wal-").getFirst();
     String lastSegment = names("wal", "wal-").getLast();
@@ -193,7 +194,7 @@ final class VerificationTest {
   }
 
   @Test
-  void olderSnapshotIsUsedIfTheLogReachesIt() throws IOException, NewerFormatException {
+  void olderSnapshotIsUsedIfTheLogReachesIt() throws IOException, UnreadableBytesException {
     flip("snapshots", names("snapshots", "snapshot-").getLast(), 100);
     FolderReport report = verify();
     assertEquals(1, report.damage().size(), report.damage().toString());
@@ -210,7 +211,7 @@ final class VerificationTest {
   }
 
   @Test
-  void missingSegmentIsDamageEvenIfUnneeded() throws IOException, NewerFormatException {
+  void missingSegmentIsDamageEvenIfUnneeded() throws IOException, UnreadableBytesException {
     List<String> segments = names("wal", "wal-");
     remove("wal", segments.get(1)); // between the older snapshot and the newer one
     FolderReport report = verify();
@@ -225,7 +226,7 @@ final class VerificationTest {
   }
 
   @Test
-  void tornTailIsSoundAndReported() throws IOException, NewerFormatException {
+  void tornTailIsSoundAndReported() throws IOException, UnreadableBytesException {
     String last = names("wal", "wal-").getLast();
     byte[] bytes = disk.contents("wal").getOrDefault(last, new byte[0]);
     int end = bytes.length - 1;
@@ -243,7 +244,7 @@ final class VerificationTest {
   }
 
   @Test
-  void otherFilesAreNoted() throws IOException, NewerFormatException {
+  void otherFilesAreNoted() throws IOException, UnreadableBytesException {
     change("snapshots", "snapshot-00000000000000000004.rkv.bad", new byte[1]);
     change("snapshots", "snapshot-00000000000000000019.rkv.tmp", new byte[1]);
     change("snapshots", "snapshot-99999999999999999999.rkv", new byte[1]);
@@ -259,7 +260,7 @@ final class VerificationTest {
   }
 
   @Test
-  void unreadableFilesAreDamage() throws IOException, NewerFormatException {
+  void unreadableFilesAreDamage() throws IOException, UnreadableBytesException {
     String newest = names("snapshots", "snapshot-").getLast();
     String segment = names("wal", "wal-").getLast();
     FolderReport report =

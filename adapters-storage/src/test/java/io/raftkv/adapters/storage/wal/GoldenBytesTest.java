@@ -13,6 +13,7 @@ import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.ApiKey;
@@ -212,7 +213,7 @@ final class GoldenBytesTest {
   }
 
   @Test
-  void documentedSegmentIsRead() throws IOException, NewerFormatException {
+  void documentedSegmentIsRead() throws IOException, UnreadableBytesException {
     disk.replace("wal", Map.of(NAME, SEGMENT));
     List<LogEntry> entries = new ArrayList<>();
     List<List<Long>> places = new ArrayList<>();
@@ -236,7 +237,7 @@ final class GoldenBytesTest {
   }
 
   @Test
-  void markIsWrittenToTheSlotsInTurn() throws IOException, NewerFormatException {
+  void markIsWrittenToTheSlotsInTurn() throws IOException, UnreadableBytesException {
     try (DurableMark mark = DurableMark.open(disk.folder("wal"))) {
       assertBytes(new byte[1024], file("durable.mark"));
       mark.mark(258);
@@ -311,7 +312,7 @@ final class GoldenBytesTest {
 
   @Test
   void expectedSnapshotBytesAreRead()
-      throws IOException, MalformedSnapshotException, NewerFormatException {
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     assertEquals(
         stateWithDirectory().directory().entries(),
         assertRead(SNAPSHOT, stateWithDirectory()).directory().entries());
@@ -320,12 +321,12 @@ final class GoldenBytesTest {
   /** Format 2 has no directory of users. Backups in it can still be restored. */
   @Test
   void thePrintedSnapshotOfFormat2IsRead()
-      throws IOException, MalformedSnapshotException, NewerFormatException {
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     assertEquals(List.of(), assertRead(SNAPSHOT_2, state()).directory().entries());
   }
 
   private static StateMachine assertRead(byte[] snapshot, StateMachine expected)
-      throws IOException, MalformedSnapshotException, NewerFormatException {
+      throws IOException, MalformedSnapshotException, UnreadableBytesException {
     ByteBuffer in = ByteBuffer.wrap(snapshot);
     StateMachine machine = Batches.machine();
     StateLoader loader = machine.loader();

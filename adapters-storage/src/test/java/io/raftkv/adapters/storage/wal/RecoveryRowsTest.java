@@ -15,6 +15,7 @@ import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
@@ -84,7 +85,7 @@ final class RecoveryRowsTest {
   }
 
   @Test
-  void row6UsesTheWholeLogIfAllSnapshotsAreBad() throws IOException, NewerFormatException {
+  void row6UsesTheWholeLogIfAllSnapshotsAreBad() throws IOException, UnreadableBytesException {
     folder.segment(1, CraftedFolder.entries(1, 6).bytes()).mark(6);
     folder.badSnapshot(2, IN_KEYS).badSnapshot(4, IN_KEYS);
     StateMachine machine = Batches.machine();
@@ -229,7 +230,7 @@ final class RecoveryRowsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 7, 8, 15, 16, 19})
-  void row29UsesTheOtherSlot(int offset) throws IOException, NewerFormatException {
+  void row29UsesTheOtherSlot(int offset) throws IOException, UnreadableBytesException {
     folder.segment(1, CraftedFolder.entries(1, 6).bytes());
     marked(6, 7);
     folder.assertRefused(
@@ -254,7 +255,7 @@ final class RecoveryRowsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 512})
-  void row29WritesTheNextMarkToTheBadSlot(int offset) throws IOException, NewerFormatException {
+  void row29WritesTheNextMarkToTheBadSlot(int offset) throws IOException, UnreadableBytesException {
     marked(6, 7);
     flipMark(offset);
     byte[] damaged = folder.bytes("wal", DurableMark.NAME);
@@ -268,7 +269,7 @@ final class RecoveryRowsTest {
   }
 
   @Test
-  void row29IgnoresASlotWithAWrongMagic() throws IOException, NewerFormatException {
+  void row29IgnoresASlotWithAWrongMagic() throws IOException, UnreadableBytesException {
     marked(6, 7);
     byte[] bytes = folder.bytes("wal", DurableMark.NAME);
     bytes[512] ^= 1;
@@ -279,7 +280,7 @@ final class RecoveryRowsTest {
   }
 
   @Test
-  void markSurvivesAPowerLoss() throws IOException, NewerFormatException {
+  void markSurvivesAPowerLoss() throws IOException, UnreadableBytesException {
     for (long index = 1; index <= 20; index++) {
       folder.mark(index);
       folder.disk.losePowerAndReturn();
@@ -288,7 +289,7 @@ final class RecoveryRowsTest {
   }
 
   @Test
-  void row30StartsWithoutAMark() throws IOException, NewerFormatException {
+  void row30StartsWithoutAMark() throws IOException, UnreadableBytesException {
     folder.segment(1, CraftedFolder.entries(1, 6).bytes());
     folder.assertStartsAndWrites(new LogStart.Ready(6, 0, 6, 0));
     assertEquals(7, DurableMark.read(folder.disk.folder("wal")));
@@ -297,7 +298,7 @@ final class RecoveryRowsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 20, 511})
-  void row30IgnoresAShortMark(int length) throws IOException, NewerFormatException {
+  void row30IgnoresAShortMark(int length) throws IOException, UnreadableBytesException {
     folder.segment(1, CraftedFolder.entries(1, 6).bytes());
     marked(8, 7);
     byte[] marked = folder.bytes("wal", DurableMark.NAME);
@@ -307,7 +308,7 @@ final class RecoveryRowsTest {
   }
 
   @Test
-  void row30IgnoresAMarkWithTwoBadSlots() throws IOException, NewerFormatException {
+  void row30IgnoresAMarkWithTwoBadSlots() throws IOException, UnreadableBytesException {
     folder.segment(1, CraftedFolder.entries(1, 6).bytes());
     marked(8, 7);
     flipMark(9);
