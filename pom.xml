@@ -20,6 +20,7 @@
     <module>testkit</module>
     <module>adapters-storage</module>
     <module>adapters-storage/backup</module>
+    <module>adapters-storage/keys</module>
     <module>adapters-http</module>
     <module>adapters-raft/ratis</module>
     <module>adapters-raft</module>
@@ -121,6 +122,7 @@
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-keys</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-ratis</artifactId><version>${project.version}</version></dependency>

@@ -28,6 +28,7 @@ final class ModulesTest {
           Map.entry("application", Set.of("domain")),
           Map.entry("adapters.storage", Set.of("application")),
           Map.entry("adapters.backup", Set.of("application")),
+          Map.entry("adapters.keys", Set.of("application")),
           Map.entry("adapters.raft", Set.of("application", "ratis")),
           Map.entry("adapters.http", Set.of("application")),
           Map.entry("adapters.grpc", Set.of("application", "protocol")),

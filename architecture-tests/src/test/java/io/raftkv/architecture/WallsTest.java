@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 final class WallsTest {
   private static final String DOMAIN = "io.raftkv.domain..";
   private static final String APPLICATION = "io.raftkv.application..";
-  private static final List<String> ADAPTERS = List.of("storage", "backup", "http", "raft", "grpc");
+  private static final List<String> ADAPTERS =
+      List.of("storage", "backup", "keys", "http", "raft", "grpc");
   private static final JavaClasses CLASSES = House.imported();
 
   @Test
@@ -133,6 +134,7 @@ final class WallsTest {
         .resideOutsideOfPackages(
             "io.raftkv.adapters.storage..",
             "io.raftkv.adapters.backup..",
+            "io.raftkv.adapters.keys..",
             "io.raftkv.adapters.raft..",
             "io.raftkv.bootstrap..",
             "io.raftkv.client..",

@@ -1,0 +1,54 @@
+package io.raftkv.adapters.keys;
+
+import io.raftkv.application.port.MasterKeys;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The addresses of the sources of master keys. The first source wraps, and all sources unwrap.
+ * Immutable.
+ *
+ * @param addresses each is {@code file:PATH}, {@code env:NAME}, {@code aws-kms:KEY} or {@code
+ *     vault:URL}, and has no comma
+ */
+public record KeySources(List<String> addresses) {
+  /** Checks the addresses as {@link #parse} does. */
+  public KeySources {
+    addresses = addresses.stream().map(String::strip).toList();
+    addresses.forEach(SourceAddress::parse);
+  }
+
+  /**
+   * Parses addresses that are separated by commas. An empty text gives no source.
+   *
+   * @throws IllegalArgumentException if an address is invalid; the message completes "must be", and
+   *     never repeats the text, which may be a key
+   */
+  public static KeySources parse(String text) {
+    return new KeySources(text.isBlank() ? List.of() : Arrays.asList(text.split(",", -1)));
+  }
+
+  /** Returns whether there is no source. */
+  public boolean isEmpty() {
+    return addresses.isEmpty();
+  }
+
+  /**
+   * Returns the master keys of all sources. They read no file and connect to nothing before their
+   * first use. Without a source, they fail to wrap and know no master key.
+   *
+   * @param environment the environment variables, with keys and with the settings of the services
+   */
+  public MasterKeys open(Map<String, String> environment) {
+    Variables variables = new Variables(environment);
+    return new SourceChain(
+        addresses.stream().map(address -> SourceAddress.parse(address).open(variables)).toList());
+  }
+
+  /** Returns the text that {@link #parse} reads. */
+  @Override
+  public String toString() {
+    return String.join(",", addresses);
+  }
+}
