@@ -87,7 +87,7 @@ final class WallsTest {
   void mostLibrariesAreUsedByOnePackage() {
     onlyOneUses("io.raftkv.adapters.raft..", "org.apache.ratis..");
     onlyOneUses("io.raftkv.adapters.http..", "io.undertow..", "org.xnio..");
-    onlyOneUses("io.raftkv.adapters.backup..", "software.amazon..", "com.exceptionfactory..");
+    onlyOneUses("io.raftkv.adapters.backup..", "com.exceptionfactory..");
     onlyOneUses("io.raftkv.bootstrap..", "dagger..", "io.micrometer..", "org.yaml..");
     onlyOneUses("io.raftkv.bootstrap.access..", "com.auth0..", "io.github.bucket4j..");
     onlyTheseUse("me.tongfei..", "io.raftkv.bootstrap.tools..", "io.raftkv.client.cli..");
@@ -98,6 +98,7 @@ final class WallsTest {
   void someLibrariesAreUsedBySeveralPackages() {
     String access = "io.raftkv.bootstrap.access..";
     onlyTheseUse("com.github.benmanes..", "io.raftkv.adapters.storage..", access);
+    onlyTheseUse("software.amazon..", "io.raftkv.adapters.backup..", "io.raftkv.adapters.keys..");
     onlyTheseUse(
         "io.grpc..",
         "io.raftkv.adapters.grpc..",
@@ -233,6 +234,8 @@ final class WallsTest {
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.storage.wal.WalThreads")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.storage.member.MemberSnapshots")
+        .and()
+        .doNotHaveFullyQualifiedName("io.raftkv.adapters.keys.ServiceCall")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.grpc.ServerSockets")
         .and()

@@ -24,6 +24,8 @@ interface SourceAddress {
     return switch (kind) {
       case "file" -> KeyFile.parse(place);
       case "env" -> KeyVariable.parse(place);
+      case "aws-kms" -> KmsAddress.parse(place);
+      case "vault" -> VaultAddress.parse(place);
       default ->
           throw new IllegalArgumentException(
               "file:PATH, env:NAME, aws-kms:KEY or vault:URL, or several of them with commas");

@@ -1,0 +1,98 @@
+package io.raftkv.adapters.keys;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** The settings for access to Vault. Each call reads their files again. */
+final class VaultAccess {
+  private static final Pattern WORD = Pattern.compile("[!-~]+");
+
+  private final Variables variables;
+
+  VaultAccess(Variables variables) {
+    this.variables = variables;
+  }
+
+  String token() throws IOException {
+    Optional<String> token = variables.get("VAULT_TOKEN");
+    if (token.isPresent()) {
+      return word(token.get(), "VAULT_TOKEN must be one token");
+    }
+    String file =
+        variables
+            .get("VAULT_TOKEN_FILE")
+            .orElseThrow(() -> new IOException("no token; set VAULT_TOKEN or VAULT_TOKEN_FILE"));
+    // The message must not show the value, which may be a token in the wrong variable.
+    if (file.matches("(hv)?[sb]\\.[\\w-]{24,}")) {
+      throw new IOException("VAULT_TOKEN_FILE must name a file; a token belongs in VAULT_TOKEN");
+    }
+    return word(
+        SmallFile.read("token file", file).strip(),
+        "the token file " + file + " must contain one token");
+  }
+
+  Optional<String> namespace() throws IOException {
+    Optional<String> namespace = variables.get("VAULT_NAMESPACE");
+    return namespace.isEmpty()
+        ? namespace
+        : Optional.of(word(namespace.get(), "VAULT_NAMESPACE must be a path without spaces"));
+  }
+
+  /** Checks a header's value, because the HTTP client's own check would show it in a message. */
+  private static String word(String value, String complaint) throws IOException {
+    if (!WORD.matcher(value).matches()) {
+      throw new IOException(complaint);
+    }
+    return value;
+  }
+
+  /** Returns a new client, which the caller closes. It follows no redirect. */
+  HttpClient client() throws IOException {
+    HttpClient.Builder builder =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .followRedirects(HttpClient.Redirect.NEVER)
+            .connectTimeout(ServiceCall.CONNECT_TIMEOUT);
+    Optional<String> authorities = variables.get("VAULT_CACERT");
+    if (authorities.isPresent()) {
+      builder.sslContext(trusting(authorities.get()));
+    }
+    return builder.build();
+  }
+
+  private static SSLContext trusting(String file) throws IOException {
+    byte[] pem = SmallFile.read("VAULT_CACERT file", file).getBytes(UTF_8);
+    String complaint = "the VAULT_CACERT file " + file + " must contain certificates in PEM";
+    try {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (Certificate certificate :
+          CertificateFactory.getInstance("X.509")
+              .generateCertificates(new ByteArrayInputStream(pem))) {
+        store.setCertificateEntry("authority-" + store.size(), certificate);
+      }
+      if (store.size() == 0) {
+        throw new IOException(complaint);
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IOException(complaint, e);
+    }
+  }
+}
