@@ -20,6 +20,7 @@
     <module>testkit</module>
     <module>adapters-storage</module>
     <module>adapters-storage/backup</module>
+    <module>adapters-storage/keys</module>
     <module>adapters-http</module>
     <module>adapters-raft/ratis</module>
     <module>adapters-raft</module>
@@ -121,6 +122,7 @@
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-keys</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-http</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-ratis</artifactId><version>${project.version}</version></dependency>
@@ -223,6 +225,14 @@
       <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><version>${kubernetes-model.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <!-- Uses the JDK's HTTP client instead of Netty and Apache's clients. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId><artifactId>kms</artifactId><version>${aws.version}</version>
+        <exclusions>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+          <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId><artifactId>s3</artifactId><version>${aws.version}</version>
         <exclusions>

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 final class WallsTest {
   private static final String DOMAIN = "io.raftkv.domain..";
   private static final String APPLICATION = "io.raftkv.application..";
-  private static final List<String> ADAPTERS = List.of("storage", "backup", "http", "raft", "grpc");
+  private static final List<String> ADAPTERS =
+      List.of("storage", "backup", "keys", "http", "raft", "grpc");
   private static final JavaClasses CLASSES = House.imported();
 
   @Test
@@ -86,7 +87,7 @@ final class WallsTest {
   void mostLibrariesAreUsedByOnePackage() {
     onlyOneUses("io.raftkv.adapters.raft..", "org.apache.ratis..");
     onlyOneUses("io.raftkv.adapters.http..", "io.undertow..", "org.xnio..");
-    onlyOneUses("io.raftkv.adapters.backup..", "software.amazon..", "com.exceptionfactory..");
+    onlyOneUses("io.raftkv.adapters.backup..", "com.exceptionfactory..");
     onlyOneUses("io.raftkv.bootstrap..", "dagger..", "io.micrometer..", "org.yaml..");
     onlyOneUses("io.raftkv.bootstrap.access..", "com.auth0..", "io.github.bucket4j..");
     onlyTheseUse("me.tongfei..", "io.raftkv.bootstrap.tools..", "io.raftkv.client.cli..");
@@ -97,6 +98,7 @@ final class WallsTest {
   void someLibrariesAreUsedBySeveralPackages() {
     String access = "io.raftkv.bootstrap.access..";
     onlyTheseUse("com.github.benmanes..", "io.raftkv.adapters.storage..", access);
+    onlyTheseUse("software.amazon..", "io.raftkv.adapters.backup..", "io.raftkv.adapters.keys..");
     onlyTheseUse(
         "io.grpc..",
         "io.raftkv.adapters.grpc..",
@@ -133,6 +135,7 @@ final class WallsTest {
         .resideOutsideOfPackages(
             "io.raftkv.adapters.storage..",
             "io.raftkv.adapters.backup..",
+            "io.raftkv.adapters.keys..",
             "io.raftkv.adapters.raft..",
             "io.raftkv.bootstrap..",
             "io.raftkv.client..",
@@ -231,6 +234,8 @@ final class WallsTest {
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.storage.wal.WalThreads")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.storage.member.MemberSnapshots")
+        .and()
+        .doNotHaveFullyQualifiedName("io.raftkv.adapters.keys.ServiceCall")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.grpc.ServerSockets")
         .and()
