@@ -13,6 +13,7 @@
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-access</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-keys</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-http</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-raft</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>

@@ -171,6 +171,16 @@ groups:
           description: "After that, neither clients nor other nodes can connect to the node. Put a new certificate into tls.cert_file and tls.key_file now. The node uses it without a restart."
           runbook_url: docs/runbook.md#certificateexpiresnow
 
+      - alert: MasterKeyUnusable
+        expr: raftkv_alarm{code="master_key_unusable"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} cannot use its master key"
+          description: "The node serves, but cannot start again. Its log has the reason. Repair the source of the key before any restart."
+          runbook_url: docs/runbook.md#masterkeyunusable
+
   - name: raftkv-cluster
     rules:
       - alert: RaftNoLeader

@@ -353,6 +353,24 @@ tests:
         eval_time: 15m
         exp_samples: []
 
+  - name: MasterKeyUnusable
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_alarm{job="raftkv", instance="n1", code="master_key_unusable"}', values: "1x20"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="MasterKeyUnusable", alertstate="firing"}
+        eval_time: 8m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="MasterKeyUnusable", alertstate="firing", severity="warning", job="raftkv", instance="n1", code="master_key_unusable"}', value: 1}
+  - name: MasterKeyUnusable, not for a short outage
+    interval: 1m
+    input_series:
+      - {series: 'raftkv_alarm{job="raftkv", instance="n1", code="master_key_unusable"}', values: "0x3 1x2 0x10"}
+    promql_expr_test:
+      - expr: ALERTS{alertname="MasterKeyUnusable", alertstate="firing"}
+        eval_time: 8m
+        exp_samples: []
+
   - name: RaftNoLeader, with one node left of three
     interval: 1m
     input_series:

@@ -78,6 +78,11 @@
 #  enable_mtls: false
 #  strict_transport: false         # true: browsers use only HTTPS for this host, at all of its ports
 
+#encryption:                       # of the node's files; see docs/encryption.md
+#  key: ""                         # file:PATH, env:NAME, aws-kms:KEY or vault:URL
+#  enabled: auto                   # auto: if key is set; false decrypts the files at the start
+#  check_every: 1m0s               # how often a key service is asked about a rotation
+
 #observability:
 #  log_level: info
 #  log_format: json                # if not set, text on a terminal

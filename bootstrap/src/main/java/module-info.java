@@ -19,6 +19,7 @@ module io.raftkv.bootstrap {
   requires java.management;
   requires java.net.http;
   requires static java.compiler; // named by Dagger's generated code
+  requires jdk.management;
   requires micrometer.core;
   requires micrometer.registry.prometheus;
   requires org.apache.logging.log4j;

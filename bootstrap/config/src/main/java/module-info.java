@@ -7,6 +7,7 @@ module io.raftkv.bootstrap.config {
   requires info.picocli;
   requires transitive io.raftkv.adapters.backup;
   requires transitive io.raftkv.adapters.http;
+  requires transitive io.raftkv.adapters.keys;
   requires io.raftkv.adapters.raft;
   requires io.raftkv.bootstrap.access;
   requires jdk.management;

@@ -42,7 +42,12 @@ final class ModulesTest {
           Map.entry("bootstrap.access", Set.of("application")),
           Map.entry(
               "bootstrap.config",
-              Set.of("adapters.backup", "adapters.http", "adapters.raft", "bootstrap.access")),
+              Set.of(
+                  "adapters.backup",
+                  "adapters.keys",
+                  "adapters.http",
+                  "adapters.raft",
+                  "bootstrap.access")),
           Map.entry(
               "bootstrap.tools", Set.of("adapters.raft", "adapters.storage", "bootstrap.config")),
           Map.entry(

@@ -102,7 +102,7 @@ final class GroupOpening {
     Member known = identity.read();
     return known == null
         ? EarlierEntries.NONE
-        : new EarlierBatches(options.logFolder(known.clusterId()), codec);
+        : new EarlierBatches(options.logFolder(known.clusterId()), codec, options.cipher());
   }
 
   /**

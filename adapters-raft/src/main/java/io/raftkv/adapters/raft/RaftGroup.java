@@ -286,7 +286,8 @@ public final class RaftGroup implements ReplicatedLog, Replication {
 
   @Override
   public LogStart start(ReplicatedState state) throws IOException {
-    ReplicaPorts ports = new ReplicaPorts(state, snapshots, codec, applied, limit, events);
+    ReplicaPorts ports =
+        new ReplicaPorts(state, snapshots, codec, options.cipher(), applied, limit, events);
     LogStart start = opening.open(ports, events::snapshotTaken);
     if (start instanceof LogStart.Ready) {
       scheduleTasks();

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft;
 
+import io.raftkv.application.port.BatchCipher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.UUID;
@@ -10,6 +11,7 @@ import java.util.UUID;
  * @param group the name of the group, the same on all nodes; empty for the first one
  * @param raftFolder the folder of the log, which no other group uses
  * @param memberFile the file that stores the node's identity in the group
+ * @param cipher the encryption of the batches in the log
  * @param heartbeatTimeout the shortest time that a node follows a silent leader
  * @param electionTimeout the longest time that a node follows a silent leader
  * @param patience the longest time that a write waits for a leader, and a read for its index; less
@@ -21,6 +23,7 @@ public record RaftOptions(
     String group,
     Path raftFolder,
     Path memberFile,
+    BatchCipher cipher,
     StartMode startMode,
     Duration heartbeatTimeout,
     Duration electionTimeout,
@@ -33,6 +36,7 @@ public record RaftOptions(
       String group,
       Path raftFolder,
       Path memberFile,
+      BatchCipher cipher,
       StartMode startMode,
       Duration heartbeatTimeout,
       Duration electionTimeout,
@@ -41,6 +45,7 @@ public record RaftOptions(
         group,
         raftFolder,
         memberFile,
+        cipher,
         startMode,
         heartbeatTimeout,
         electionTimeout,

@@ -2,15 +2,17 @@ package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.log.BatchReader;
 import io.raftkv.adapters.raft.log.FlushMark;
+import io.raftkv.adapters.raft.log.LogRewrite;
 import io.raftkv.adapters.raft.log.LogScan;
 import io.raftkv.adapters.raft.log.VoteFile;
 import io.raftkv.adapters.raft.member.Identity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.MemberFile;
+import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -18,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,7 @@ public final class StoppedRaftNode implements StoppedMember {
   private final MemberFile file;
   private final Path raftFolder;
   private final BatchCodec codec;
+  private final BatchCipher cipher;
 
   /**
    * Creates a view of these files, which need not exist.
@@ -36,10 +40,11 @@ public final class StoppedRaftNode implements StoppedMember {
    * @param memberFile the file that stores the node's identity
    * @param raftFolder the folder that the node has as {@code raft.raft_dir}
    */
-  public StoppedRaftNode(Path memberFile, Path raftFolder, BatchCodec codec) {
+  public StoppedRaftNode(Path memberFile, Path raftFolder, BatchCodec codec, BatchCipher cipher) {
     this.file = new MemberFile(memberFile);
     this.raftFolder = raftFolder;
     this.codec = codec;
+    this.cipher = cipher;
   }
 
   @Override
@@ -74,16 +79,35 @@ public final class StoppedRaftNode implements StoppedMember {
     return group.resolve("current");
   }
 
+  /** Returns the folder of the log, also if a recovery has moved it aside. */
+  private Path presentLog(Member member) {
+    Path moved = log(aside(member));
+    return Files.exists(moved) ? moved : log(group(member));
+  }
+
   @Override
-  public Log read(long after, Consumer<LogEntry> batches) throws IOException, UnreadableBytesException {
+  public List<String> rewriteLog() throws IOException, UnreadableBytesException {
+    Member member = file.read();
+    if (member == null) {
+      return List.of();
+    }
+    Path folder = presentLog(member);
+    if (Files.isDirectory(folder)) {
+      return new LogRewrite(folder, cipher).run();
+    }
+    return member.pending() ? List.of() : List.of("the log of this node is missing in " + folder);
+  }
+
+  @Override
+  public Log read(long after, Consumer<LogEntry> batches)
+      throws IOException, UnreadableBytesException {
     Member member = member();
-    Path movedLog = log(aside(member));
-    Path folder = Files.exists(movedLog) ? movedLog : log(group(member));
+    Path folder = presentLog(member);
     if (!Files.isDirectory(folder)) {
       return new Log.Missing(folder.toString());
     }
     long acknowledged = FlushMark.acknowledged(folder);
-    BatchReader reader = new BatchReader(codec, after, batches);
+    BatchReader reader = new BatchReader(codec, cipher, after, batches);
     return switch (reader.read(folder)) {
       case LogScan.Result.Damaged(String what) -> new Log.Damaged(what);
       case LogScan.Result.Sound(long first, long last, long term) ->

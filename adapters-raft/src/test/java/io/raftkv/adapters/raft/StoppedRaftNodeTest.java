@@ -16,14 +16,15 @@ import io.raftkv.adapters.raft.member.MemberFile;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
+import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -99,7 +100,7 @@ final class StoppedRaftNodeTest {
     raft = folder.resolve("raft");
     log = Files.createDirectories(raft.resolve(CLUSTER + "/current"));
     file = new MemberFile(folder.resolve("member.properties"));
-    node = new StoppedRaftNode(file.path(), raft, CODEC);
+    node = new StoppedRaftNode(file.path(), raft, CODEC, InvertingCipher.NONE);
   }
 
   private static CommandBatch batch(String key) {

@@ -10,7 +10,7 @@ import java.io.InputStream;
  * @param index the last log entry in the snapshot
  * @param revision the revision of the store in the snapshot
  * @param keys the number of keys in the snapshot
- * @param bytes the size on disk
+ * @param bytes the size of the contents, which are never encrypted
  * @param contents opens the file
  */
 public record Snapshot(

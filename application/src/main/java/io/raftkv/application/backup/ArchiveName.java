@@ -1,5 +1,6 @@
 package io.raftkv.application.backup;
 
+import io.raftkv.application.port.BackupFormat.Encryption;
 import io.raftkv.domain.command.CommandBatch;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -16,8 +17,8 @@ import java.util.regex.Pattern;
 
 /**
  * The name of a scheduled backup, such as {@code raftkv-0a1b2c3d-20261217T192302Z-r12345-7f3a.rkv}.
- * The name of an encrypted backup has {@code .age} appended. The name of a backup from a node
- * without a quorum has {@code -noquorum} after the mark.
+ * The name of an encrypted backup has {@code .age} or {@code .enc} appended. The name of a backup
+ * from a node without a quorum has {@code -noquorum} after the mark.
  *
  * @param store the name of the store: eight hexadecimal digits
  * @param takenAt the time of the backup in whole seconds, by the clock of the node that took it
@@ -33,7 +34,7 @@ public record ArchiveName(
     long revision,
     String mark,
     boolean hasQuorum,
-    boolean encrypted) {
+    Encryption encryption) {
   /** The greatest difference between the clocks of a store's nodes. */
   public static final Duration CLOCKS_APART = Duration.ofMillis(CommandBatch.CLOCKS_APART_MILLIS);
 
@@ -50,7 +51,7 @@ public record ArchiveName(
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT);
   private static final Pattern NAME =
       Pattern.compile(
-          "raftkv-([0-9a-f]{8})-([0-9]{8}T[0-9]{6}Z)-r([0-9]{1,18})(?:-([0-9a-f]{4}))?(-noquorum)?\\.rkv(\\.age)?");
+          "raftkv-([0-9a-f]{8})-([0-9]{8}T[0-9]{6}Z)-r([0-9]{1,18})(?:-([0-9a-f]{4}))?(-noquorum)?\\.rkv(\\.age|\\.enc)?");
 
   /** Creates a name that {@link #parse} reads back unchanged. */
   public ArchiveName {
@@ -64,8 +65,9 @@ public record ArchiveName(
   }
 
   /** Creates the name of a backup from a node with a quorum. */
-  public ArchiveName(String store, Instant takenAt, long revision, String mark, boolean encrypted) {
-    this(store, takenAt, revision, mark, true, encrypted);
+  public ArchiveName(
+      String store, Instant takenAt, long revision, String mark, Encryption encryption) {
+    this(store, takenAt, revision, mark, true, encryption);
   }
 
   /** Returns the parts of the name, or empty if it is not the name of a scheduled backup. */
@@ -82,7 +84,7 @@ public record ArchiveName(
               Long.parseLong(parts.group(3)),
               parts.group(4) == null ? "" : parts.group(4),
               parts.group(5) == null,
-              parts.group(6) != null));
+              Encryption.ofName(name).orElseThrow()));
     } catch (DateTimeException noSuchTime) {
       return Optional.empty();
     }
@@ -110,6 +112,6 @@ public record ArchiveName(
         + revision
         + (mark.isEmpty() ? "" : "-" + mark)
         + (hasQuorum ? "" : "-noquorum")
-        + (encrypted ? ".rkv.age" : ".rkv");
+        + encryption.suffix();
   }
 }

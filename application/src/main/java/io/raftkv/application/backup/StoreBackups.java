@@ -135,7 +135,7 @@ public final class StoreBackups {
                 snapshot.revision(),
                 mark,
                 doubt == null,
-                format.isEncrypted());
+                format.encryption());
         try (contents) {
           if (doubt != null && !withoutQuorum) {
             yield refused(doubt);

@@ -3,11 +3,39 @@ package io.raftkv.application.port;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The format in which snapshots are kept as backups. Thread-safe. */
 public interface BackupFormat {
-  /** Returns whether backups are encrypted. The server does not have the key that decrypts them. */
-  boolean isEncrypted();
+  /** A kind of encryption, with the end of the names of such backups. */
+  enum Encryption {
+    /** The backup is a plain snapshot. */
+    NONE(".rkv"),
+    /** The backup is encrypted for public keys of age. The server cannot decrypt it. */
+    AGE(".rkv.age"),
+    /** The backup carries a data key, which the server's master key wraps. */
+    MASTER_KEY(".rkv.enc");
+
+    private final String suffix;
+
+    Encryption(String suffix) {
+      this.suffix = suffix;
+    }
+
+    /** Returns the end of a backup's name. */
+    public String suffix() {
+      return suffix;
+    }
+
+    /** Returns the encryption that the end of a name stands for; empty for other names. */
+    public static Optional<Encryption> ofName(String name) {
+      return Stream.of(values()).filter(kind -> name.endsWith(kind.suffix)).findFirst();
+    }
+  }
+
+  /** Returns how backups are encrypted. */
+  Encryption encryption();
 
   /**
    * Writes the snapshot as a backup, and verifies the whole snapshot meanwhile. Blocks.

@@ -2,13 +2,14 @@ package io.raftkv.application.port;
 
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The files of a cluster node while no server runs: its identity and its log. Only {@link
- * #setLogAside} and {@link #setIdentityAside} change anything. Whoever calls these two methods must
- * keep servers out of the data folder. Not thread-safe.
+ * #rewriteLog}, {@link #setLogAside} and {@link #setIdentityAside} change anything. Whoever calls
+ * these methods must keep servers out of the data folder. Not thread-safe.
  */
 public interface StoppedMember {
   /**
@@ -89,6 +90,14 @@ public interface StoppedMember {
    * @throws IOException if a file cannot be read
    */
   @Nullable String objection() throws IOException;
+
+  /**
+   * Writes each file of the log again whose batches lack the current key of the node. The entries
+   * stay the same. Does nothing if the data folder belongs to no cluster.
+   *
+   * @return a line for each part of the log that is damaged or missing, and was left as it is
+   */
+  List<String> rewriteLog() throws IOException, UnreadableBytesException;
 
   /**
    * Moves the log out of the way, durably. The node no longer starts, but {@link #read} still finds

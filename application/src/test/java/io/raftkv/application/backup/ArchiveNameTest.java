@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.application.port.BackupFormat.Encryption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -14,18 +15,20 @@ final class ArchiveNameTest {
   @Test
   void parsesItsOwnText() {
     ArchiveName name =
-        new ArchiveName("0a1b2c3d", Instant.parse("2026-12-17T19:23:02.9Z"), 12_345, "7f3a", true);
+        new ArchiveName(
+            "0a1b2c3d", Instant.parse("2026-12-17T19:23:02.9Z"), 12_345, "7f3a", Encryption.AGE);
     assertEquals("raftkv-0a1b2c3d-20261217T192302Z-r12345-7f3a.rkv.age", name.text());
     assertEquals(Optional.of(name), ArchiveName.parse(name.text()));
     assertEquals(Instant.parse("2026-12-17T19:23:02Z"), name.takenAt());
-    ArchiveName plain = new ArchiveName("0a1b2c3d", name.takenAt(), 0, "", false);
+    ArchiveName plain = new ArchiveName("0a1b2c3d", name.takenAt(), 0, "", Encryption.NONE);
     assertEquals(Optional.of(plain), ArchiveName.parse("raftkv-0a1b2c3d-20261217T192302Z-r0.rkv"));
   }
 
   @Test
   void aBackupWithoutAQuorumHasItInItsName() {
     ArchiveName name =
-        new ArchiveName("0a1b2c3d", Instant.parse("2026-12-17T19:23:02Z"), 5, "7f3a", false, true);
+        new ArchiveName(
+            "0a1b2c3d", Instant.parse("2026-12-17T19:23:02Z"), 5, "7f3a", false, Encryption.AGE);
     assertEquals("raftkv-0a1b2c3d-20261217T192302Z-r5-7f3a-noquorum.rkv.age", name.text());
     assertEquals(Optional.of(name), ArchiveName.parse(name.text()));
   }
@@ -48,20 +51,22 @@ final class ArchiveNameTest {
       assertEquals(Optional.empty(), ArchiveName.parse(other), other);
     }
     assertThrows(
-        IllegalArgumentException.class, () -> new ArchiveName("x", Instant.EPOCH, 0, "", false));
+        IllegalArgumentException.class,
+        () -> new ArchiveName("x", Instant.EPOCH, 0, "", Encryption.NONE));
     assertThrows(
         IllegalArgumentException.class,
-        () -> new ArchiveName("0a1b2c3d", Instant.EPOCH, 0, "/", false));
+        () -> new ArchiveName("0a1b2c3d", Instant.EPOCH, 0, "/", Encryption.NONE));
   }
 
   @Test
   void aLaterBackupWithLessInItContradictsAnEarlierOne() {
-    ArchiveName first = new ArchiveName("0a1b2c3d", Instant.EPOCH, 7, "", false);
+    ArchiveName first = new ArchiveName("0a1b2c3d", Instant.EPOCH, 7, "", Encryption.NONE);
     Instant soon = Instant.EPOCH.plus(ArchiveName.CLOCKS_APART);
-    assertFalse(new ArchiveName("0a1b2c3d", soon, 6, "", false).contradicts(first));
-    ArchiveName less = new ArchiveName("0a1b2c3d", soon.plusSeconds(1), 6, "", false);
+    assertFalse(new ArchiveName("0a1b2c3d", soon, 6, "", Encryption.NONE).contradicts(first));
+    ArchiveName less = new ArchiveName("0a1b2c3d", soon.plusSeconds(1), 6, "", Encryption.NONE);
     assertTrue(less.contradicts(first));
     assertFalse(first.contradicts(less));
-    assertFalse(new ArchiveName("0a1b2c3d", less.takenAt(), 7, "", false).contradicts(first));
+    assertFalse(
+        new ArchiveName("0a1b2c3d", less.takenAt(), 7, "", Encryption.NONE).contradicts(first));
   }
 }

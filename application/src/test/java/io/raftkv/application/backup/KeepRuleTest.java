@@ -3,6 +3,7 @@ package io.raftkv.application.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.raftkv.application.port.BackupFormat.Encryption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,7 +23,8 @@ final class KeepRuleTest {
     List<ArchiveName> archives = new ArrayList<>();
     for (int i = 0; i < 40; i++) {
       archives.add(
-          new ArchiveName("0a1b2c3d", END.minus(Duration.ofHours(6L * i)), 1_000 - i, "", false));
+          new ArchiveName(
+              "0a1b2c3d", END.minus(Duration.ofHours(6L * i)), 1_000 - i, "", Encryption.NONE));
     }
     Collections.shuffle(archives, new Random(1));
     return archives;
@@ -52,7 +54,8 @@ final class KeepRuleTest {
   @Test
   void countsOnlyDaysWithBackups() {
     List<ArchiveName> archives = archives();
-    archives.add(new ArchiveName("0a1b2c3d", END.plus(Duration.ofDays(400)), 1_001, "", false));
+    archives.add(
+        new ArchiveName("0a1b2c3d", END.plus(Duration.ofDays(400)), 1_001, "", Encryption.NONE));
     archives.removeAll(new KeepRule(1, 4).obsolete(archives));
     assertEquals(
         List.of(

@@ -2,6 +2,7 @@ package io.raftkv.benchmarks.store;
 
 import io.raftkv.adapters.storage.cache.CaffeinePointReadCache;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
@@ -78,6 +79,7 @@ public final class StandaloneStore implements AutoCloseable {
     WriteAheadLog log =
         new WriteAheadLog(
             folder,
+            DataKeys.none(),
             new WalOptions(SEGMENT_BYTES, options.sync(), Long.MAX_VALUE, false, 0),
             observer);
     PointReadCache cache =

@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.backup;
 
 import io.raftkv.adapters.backup.AgeRecipients;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.offline.SnapshotContents;
 import io.raftkv.application.port.BackupFormat;
 import io.raftkv.application.port.MalformedBytesException;
@@ -9,24 +10,25 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * The format of a backup: a snapshot, encrypted if there are recipients. The snapshot is verified
- * while it is written, as a restore would verify it.
+ * The format of a backup: a snapshot, encrypted for the recipients. Without recipients it is
+ * encrypted with the master key, if the node encrypts its files. The snapshot is verified while it
+ * is written, as a restore would verify it.
  */
-public record VerifiedFormat(AgeRecipients recipients) implements BackupFormat {
+public record VerifiedFormat(AgeRecipients recipients, DataKeys keys) implements BackupFormat {
   @Override
-  public boolean isEncrypted() {
-    return !recipients.keys().isEmpty();
+  public Encryption encryption() {
+    if (!recipients.keys().isEmpty()) {
+      return Encryption.AGE;
+    }
+    return keys.encrypts() ? Encryption.MASTER_KEY : Encryption.NONE;
   }
 
   @Override
   public void write(InputStream snapshot, OutputStream out)
       throws IOException, MalformedBytesException {
-    if (isEncrypted()) {
-      try (OutputStream sealed = recipients.encrypt(out)) {
-        verify(snapshot, sealed);
-      }
-    } else {
-      verify(snapshot, out);
+    try (OutputStream stored =
+        encryption() == Encryption.AGE ? recipients.encrypt(out) : keys.encryptBackup(out)) {
+      verify(snapshot, stored);
     }
   }
 

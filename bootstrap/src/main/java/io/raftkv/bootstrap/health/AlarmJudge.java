@@ -221,6 +221,18 @@ public final class AlarmJudge {
             : null);
   }
 
+  /** Judges the master key by the reason why its last use failed; null if it did not. */
+  public void masterKey(@Nullable String problem) {
+    alarms.set(
+        AlarmCode.MASTER_KEY_UNUSABLE,
+        problem == null
+            ? null
+            : "the master key cannot be used ("
+                + problem
+                + "); this node goes on with the keys in its memory, but repair that before the"
+                + " node restarts");
+  }
+
   /** Judges the ports by the warning about a full one; null if none is full. */
   public void connections(@Nullable String warning) {
     alarms.set(

@@ -40,6 +40,7 @@ final class AlarmWatch {
   private final Cluster cluster;
   private final Replication replication;
   private final Optional<NodeTls> tls;
+  private final NodeEncryption encryption;
   private final ConnectionWatch connections;
   private final Optional<BackupMeters> backups;
   private final InstantSource clock;
@@ -57,6 +58,7 @@ final class AlarmWatch {
       Cluster cluster,
       Replication replication,
       Optional<NodeTls> tls,
+      NodeEncryption encryption,
       ConnectionWatch connections,
       Optional<BackupMeters> backups,
       InstantSource clock) {
@@ -67,6 +69,7 @@ final class AlarmWatch {
     this.cluster = cluster;
     this.replication = replication;
     this.tls = tls;
+    this.encryption = encryption;
     this.connections = connections;
     this.backups = backups;
     this.clock = clock;
@@ -88,6 +91,7 @@ final class AlarmWatch {
     judge.disk(freeBytes, disk == null ? -1 : disk.sizeBytes());
     judge.connections(connections.warning());
     tls.ifPresent(own -> judge.certificate(own.ends(), clock.instant()));
+    judge.masterKey(encryption.problem());
     compare();
     condition.set(
         new NodeCondition(

@@ -4,6 +4,7 @@ import dagger.Module;
 import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.backup.PlaceAddress;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.backup.BackupSchedule;
@@ -42,6 +43,7 @@ final class BackupModule {
   @Singleton
   static Optional<BackupSchedule> schedule(
       Configuration configuration,
+      DataKeys keys,
       Snapshots snapshots,
       StateMachine stateMachine,
       GroupCommit groupCommit,
@@ -56,7 +58,7 @@ final class BackupModule {
     StoreBackups backups =
         new StoreBackups(
             place,
-            new VerifiedFormat(configuration.value(BackupSettings.RECIPIENTS)),
+            new VerifiedFormat(configuration.value(BackupSettings.RECIPIENTS), keys),
             snapshots,
             new KeepRule(
                 Math.toIntExact(configuration.value(BackupSettings.KEEP)),

@@ -10,6 +10,7 @@ import io.raftkv.adapters.raft.RaftGroup;
 import io.raftkv.adapters.raft.RaftOptions;
 import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.FirstMembers;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
@@ -69,6 +70,7 @@ final class GroupFactory implements AutoCloseable {
   private static final long SHARD_BATCH_BYTES = 512 << 10;
 
   private final Configuration configuration;
+  private final DataKeys keys;
   private final HeapShares heap;
   private final MeterRegistry registry;
   private final WalMeters log;
@@ -85,6 +87,7 @@ final class GroupFactory implements AutoCloseable {
   @Inject
   GroupFactory(
       Configuration configuration,
+      DataKeys keys,
       HeapShares heap,
       MeterRegistry registry,
       WalMeters log,
@@ -94,6 +97,7 @@ final class GroupFactory implements AutoCloseable {
       Lazy<NodeState> status,
       OwnCondition condition) {
     this.configuration = configuration;
+    this.keys = keys;
     this.heap = heap;
     this.registry = registry;
     this.log = log;
@@ -161,7 +165,7 @@ final class GroupFactory implements AutoCloseable {
     return new RaftGroup(
         raftOptions(nameOf(shard), folders().log(shard), data, startMode, shardEntryBytes()),
         network(),
-        new MemberSnapshots(data, configuration.value(Settings.SNAPSHOT_EVERY), log),
+        new MemberSnapshots(data, keys, configuration.value(Settings.SNAPSHOT_EVERY), log),
         new StorageBatchCodec(),
         RaftMeters.ofShard(registry, log),
         clock);
@@ -231,6 +235,7 @@ final class GroupFactory implements AutoCloseable {
     WriteAheadLog wal =
         new WriteAheadLog(
             data,
+            keys,
             new WalOptions(
                 Math.toIntExact(configuration.value(WalSettings.SEGMENT_SIZE)),
                 configuration.value(Settings.SYNC_ON_WRITE),
@@ -262,7 +267,7 @@ final class GroupFactory implements AutoCloseable {
             raftOptions(
                 "", configuration.raftFolder(), data, startMode(configuration), ENTRY_BYTES_MAX),
             network(),
-            new MemberSnapshots(data, configuration.value(Settings.SNAPSHOT_EVERY), log),
+            new MemberSnapshots(data, keys, configuration.value(Settings.SNAPSHOT_EVERY), log),
             new StorageBatchCodec(),
             new RaftMeters(registry, log),
             clock);
@@ -279,6 +284,7 @@ final class GroupFactory implements AutoCloseable {
         group,
         raftFolder,
         MemberSnapshots.memberFile(data),
+        keys,
         startMode,
         configuration.heartbeatTimeout(),
         configuration.electionTimeout(),

@@ -33,6 +33,7 @@ public final class Node implements LocalServer {
   private final AuditTrail audit;
   private final Endpoints endpoints;
   private final AccessUpkeep upkeep;
+  private final NodeEncryption encryption;
   private final Group group;
   private final GroupFactory groups;
   private final ShardHost shards;
@@ -50,6 +51,7 @@ public final class Node implements LocalServer {
       AuditTrail audit,
       Endpoints endpoints,
       AccessUpkeep upkeep,
+      NodeEncryption encryption,
       Group group,
       GroupFactory groups,
       ShardHost shards,
@@ -61,6 +63,7 @@ public final class Node implements LocalServer {
     this.audit = audit;
     this.endpoints = endpoints;
     this.upkeep = upkeep;
+    this.encryption = encryption;
     this.group = group;
     this.groups = groups;
     this.shards = shards;
@@ -114,9 +117,14 @@ public final class Node implements LocalServer {
       return objection;
     }
     try {
+      String unreadable = encryption.prepare();
+      if (unreadable != null) {
+        return unreadable;
+      }
       return switch (group.start()) {
         case LogStart.Refused(String reason) -> reason;
         case LogStart.Ready ready -> {
+          encryption.started();
           if (group.readGate().hasCaughtUp()) {
             upkeep.createFirstAdmin();
           }

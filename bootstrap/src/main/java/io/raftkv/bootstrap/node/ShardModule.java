@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import dagger.Lazy;
 import dagger.Module;
 import dagger.Provides;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.member.TemporarySnapshots;
 import io.raftkv.application.access.Stores;
 import io.raftkv.application.api.Cluster;
@@ -84,8 +85,8 @@ final class ShardModule {
 
   @Provides
   @Singleton
-  static Snapshots snapshots(ShardHost groups, Configuration configuration) {
+  static Snapshots snapshots(ShardHost groups, DataKeys keys, Configuration configuration) {
     return new ShardedSnapshots(
-        groups, new TemporarySnapshots(configuration.value(Settings.DATA_DIR)));
+        groups, new TemporarySnapshots(configuration.value(Settings.DATA_DIR), keys));
   }
 }

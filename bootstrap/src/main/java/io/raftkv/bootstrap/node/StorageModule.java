@@ -5,6 +5,7 @@ import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.storage.cache.CaffeinePointReadCache;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.bootstrap.config.CacheSettings;
 import io.raftkv.bootstrap.config.Configuration;
@@ -13,10 +14,15 @@ import io.raftkv.bootstrap.health.DiskWatch;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import jakarta.inject.Singleton;
 
-/** The wiring of storage: the watch over the disk, and the cache in memory. */
+/** The wiring of storage: its keys, the watch over the disk, and the cache in memory. */
 @Module
 final class StorageModule {
   private StorageModule() {}
+
+  @Provides
+  static DataKeys keys(NodeEncryption encryption) {
+    return encryption.keys();
+  }
 
   @Provides
   @Singleton

@@ -63,11 +63,13 @@ final class Ticks {
   private final DiskWatch disk;
   private final Endpoints endpoints;
   private final Optional<NodeTls> tls;
+  private final NodeEncryption encryption;
   private final Optional<BackupSchedule> schedule;
   private final ScheduledExecutorService executor = thread("raftkv-ticks");
   private final ScheduledExecutorService files = thread("raftkv-files");
   private final ScheduledExecutorService dataDisk = thread("raftkv-data-disk");
   private final ScheduledExecutorService backups = thread("raftkv-backups");
+  private final ScheduledExecutorService keys = thread("raftkv-keys");
   private final ScheduledExecutorService opening = thread("raftkv-shards");
   private final ScheduledExecutorService moving = thread("raftkv-moves");
   private final ScheduledExecutorService planning = thread("raftkv-planning");
@@ -88,6 +90,7 @@ final class Ticks {
       DiskWatch disk,
       Endpoints endpoints,
       Optional<NodeTls> tls,
+      NodeEncryption encryption,
       Optional<BackupSchedule> schedule) {
     this.configuration = configuration;
     this.registry = registry;
@@ -102,6 +105,7 @@ final class Ticks {
     this.disk = disk;
     this.endpoints = endpoints;
     this.tls = tls;
+    this.encryption = encryption;
     this.schedule = schedule;
   }
 
@@ -137,6 +141,7 @@ final class Ticks {
     }
     every(UPKEEP, upkeep::lookAfter);
     every(KEY_USE, upkeep::noteUse);
+    encryption.period().ifPresent(period -> every(period, keys, encryption::look));
     schedule.ifPresent(due -> every(BACKUPS, backups, () -> backUp(due)));
     if (!configuration.value(Settings.JOIN_ADDR).isEmpty()) {
       JoinRequest request = JoinRequest.of(group.replication(), configuration, tls);
@@ -227,6 +232,7 @@ final class Ticks {
     files.shutdownNow();
     dataDisk.shutdownNow();
     backups.shutdownNow();
+    keys.shutdownNow();
     opening.shutdownNow();
     moving.shutdownNow();
     planning.shutdownNow();

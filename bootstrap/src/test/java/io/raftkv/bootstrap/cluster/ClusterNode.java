@@ -123,6 +123,11 @@ final class ClusterNode implements AutoCloseable {
     process = started;
   }
 
+  /** Returns the flags of the last start. */
+  List<String> flags() {
+    return flags;
+  }
+
   /** Starts the node with the flags of its last start. */
   void restart() throws IOException {
     start(flags);

@@ -75,7 +75,14 @@ final class MonitoringIT {
   static void start() throws IOException {
     tls = new ClusterTls(folder.resolve("tls"));
     Path backups = Files.createDirectory(folder.resolve("backups"));
-    cluster = CLUSTERS.open(new Loopback(), tls, "--cache.max-size=5", "--backup.to=" + backups);
+    Path keys = Files.writeString(folder.resolve("keys"), "ab".repeat(32));
+    cluster =
+        CLUSTERS.open(
+            new Loopback(),
+            tls,
+            "--cache.max-size=5",
+            "--encryption.key=file:" + keys,
+            "--backup.to=" + backups);
     ClusterProcesses single =
         CLUSTERS.open(
             new Loopback(),
@@ -228,7 +235,7 @@ final class MonitoringIT {
         ClusterProcesses.AGREEMENT, late + " has caught up", () -> scrape(leader).sum(lag) == 0);
 
     SeriesTable table = SeriesTable.read();
-    Where[] all = {Where.EVERY_SERVER, Where.CLUSTER, Where.BACKUPS, Where.TLS};
+    Where[] all = {Where.EVERY_SERVER, Where.CLUSTER, Where.BACKUPS, Where.TLS, Where.ENCRYPTION};
     assertEquals(List.of(), table.differences(leading, all));
     List<Exposition> nodes = List.of(leading, scrape(followers.getFirst()));
     Set<String> exceptions = new java.util.HashSet<>(UNCHANGED);

@@ -36,7 +36,9 @@ public final class SeriesTable {
     /** Only a server that takes backups has them. */
     BACKUPS("### Where the server takes backups"),
     /** Only a server with TLS has them. */
-    TLS("### With TLS");
+    TLS("### With TLS"),
+    /** Only a server that encrypts its files has them. */
+    ENCRYPTION("### With encryption at rest");
 
     private final String heading;
 

@@ -13,6 +13,7 @@ import io.raftkv.adapters.raft.RaftGroup;
 import io.raftkv.adapters.raft.RaftOptions;
 import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.application.api.Refusal;
@@ -94,6 +95,7 @@ final class HostedShardTest {
             "shard-1",
             folders.log(1),
             MemberSnapshots.memberFile(folders.data(1)),
+            DataKeys.none(),
             founders.isEmpty() ? new StartMode.Join() : new StartMode.CreateTogether(founders),
             SECOND,
             SECOND.multipliedBy(2),
@@ -108,7 +110,7 @@ final class HostedShardTest {
             new RaftGroup(
                 raft,
                 network,
-                new MemberSnapshots(folders.data(1), 1_000, meters),
+                new MemberSnapshots(folders.data(1), DataKeys.none(), 1_000, meters),
                 new StorageBatchCodec(),
                 RaftMeters.ofShard(registry, meters),
                 InstantSource.system()),

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.Restoration;
 import io.raftkv.client.ByteSequence;
@@ -72,7 +73,8 @@ final class ReleaseRecorder {
     expect(ReleasedData.STANDALONE, ReleasedData.summary(ReleasedData.replay(standalone)));
 
     Path restored = work.resolve("restored");
-    Restoration.Result result = Restoration.of(release.backup(), restored, Progress.NONE);
+    Restoration.Result result =
+        Restoration.of(release.backup(), restored, DataKeys.none(), Progress.NONE);
     assertTrue(result instanceof Restoration.Result.Restored, result::toString);
     expect(ReleasedData.BACKUP, ReleasedData.summary(ReleasedData.replay(restored)));
     recordRestored(restored, expected.getProperty(ReleasedData.API_KEY));

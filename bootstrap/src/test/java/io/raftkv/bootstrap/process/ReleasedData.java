@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.process;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.raftkv.adapters.raft.StoppedRaftNode;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.offline.LostQuorum;
@@ -123,7 +124,7 @@ record ReleasedData(Path folder) {
   static View replay(Path data) throws IOException {
     StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
     WalOptions options = new WalOptions(1 << 20, true, Long.MAX_VALUE, false, 0);
-    WriteAheadLog log = new WriteAheadLog(data, options, WalObserver.NONE);
+    WriteAheadLog log = new WriteAheadLog(data, DataKeys.none(), options, WalObserver.NONE);
     assertInstanceOf(LogStart.Ready.class, log.start(ReplicatedState.of(machine)));
     log.close();
     return machine.view();
@@ -131,14 +132,17 @@ record ReleasedData(Path folder) {
 
   static StoppedMember member(Path data) {
     return new StoppedRaftNode(
-        MemberSnapshots.memberFile(data), data.resolve("raft"), new StorageBatchCodec());
+        MemberSnapshots.memberFile(data),
+        data.resolve("raft"),
+        new StorageBatchCodec(),
+        DataKeys.none());
   }
 
   /** Returns a node's state after all entries of its log, committed or not. Changes no file. */
   static View replayMember(Path data) throws IOException {
     return assertInstanceOf(
             LostQuorum.Result.Recovered.class,
-            LostQuorum.of(data, member(data), true, Progress.NONE))
+            LostQuorum.of(data, DataKeys.none(), member(data), true, Progress.NONE))
         .report()
         .state();
   }

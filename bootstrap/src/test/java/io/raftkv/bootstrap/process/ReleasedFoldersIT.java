@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.offline.FileReport;
 import io.raftkv.adapters.storage.offline.FolderReport;
 import io.raftkv.adapters.storage.offline.MemberReport;
@@ -102,7 +103,9 @@ final class ReleasedFoldersIT {
       Properties expected = release.expected();
       Path data = release.unpack(ReleasedData.STANDALONE, work.resolve("replayed"));
       FolderReport report =
-          assertInstanceOf(Verification.Result.Verified.class, Verification.of(data, Progress.NONE))
+          assertInstanceOf(
+                  Verification.Result.Verified.class,
+                  Verification.of(data, DataKeys.none(), Progress.NONE))
               .report();
       assertTrue(report.isSound(), report::toString);
       assertEquals(2, report.snapshots().size());
@@ -148,7 +151,8 @@ final class ReleasedFoldersIT {
       MemberReport report =
           assertInstanceOf(
                   MemberVerification.Result.Verified.class,
-                  MemberVerification.of(data, ReleasedData.member(data), Progress.NONE))
+                  MemberVerification.of(
+                      data, DataKeys.none(), ReleasedData.member(data), Progress.NONE))
               .report();
       assertEquals(List.of(), report.damage());
       assertNull(report.refusal());
@@ -206,7 +210,8 @@ final class ReleasedFoldersIT {
       Path work = folder.resolve(release.version());
       Path data = work.resolve("restored");
       assertInstanceOf(
-          Restoration.Result.Restored.class, Restoration.of(release.backup(), data, Progress.NONE));
+          Restoration.Result.Restored.class,
+          Restoration.of(release.backup(), data, DataKeys.none(), Progress.NONE));
       assertEquals(
           release.expected().getProperty(ReleasedData.BACKUP),
           ReleasedData.summary(ReleasedData.replay(data)));

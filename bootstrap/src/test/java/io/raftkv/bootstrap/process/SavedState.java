@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.process;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
@@ -36,6 +37,7 @@ final class SavedState {
     WriteAheadLog log =
         new WriteAheadLog(
             dataFolder,
+            DataKeys.none(),
             new WalOptions(WalOptions.MIN_SEGMENT_BYTES, true, Long.MAX_VALUE, true, 0),
             WalObserver.NONE);
     switch (log.start(ReplicatedState.of(machine))) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.StartMode;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.Restoration;
@@ -156,7 +157,7 @@ final class ReturnIT {
     for (String name : names) {
       assertInstanceOf(
           Restoration.Result.Restored.class,
-          Restoration.of(backup, nodes.data(name), Progress.NONE));
+          Restoration.of(backup, nodes.data(name), DataKeys.none(), Progress.NONE));
     }
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
@@ -33,7 +34,10 @@ final class StandaloneLeasesTest extends LeasesContract {
         state ->
             new StandaloneReplication(
                 new WriteAheadLog(
-                    folder, new WalOptions(1 << 20, true, 1_000_000, true, 0), WalObserver.NONE),
+                    folder,
+                    DataKeys.none(),
+                    new WalOptions(1 << 20, true, 1_000_000, true, 0),
+                    WalObserver.NONE),
                 new StandaloneCluster("n1", "test", state, () -> null, () -> null),
                 InstantSource.system()));
   }

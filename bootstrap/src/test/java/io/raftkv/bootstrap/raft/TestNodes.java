@@ -6,6 +6,7 @@ import io.raftkv.adapters.raft.RaftGroup;
 import io.raftkv.adapters.raft.RaftObserver;
 import io.raftkv.adapters.raft.RaftOptions;
 import io.raftkv.adapters.raft.StartMode;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.wal.WalObserver;
@@ -132,12 +133,13 @@ final class TestNodes implements AutoCloseable {
             group,
             data.resolve("raft"),
             MemberSnapshots.memberFile(data),
+            DataKeys.none(),
             startMode,
             heartbeatTimeout,
             heartbeatTimeout.multipliedBy(3).dividedBy(2),
             PATIENCE),
         network,
-        new MemberSnapshots(data, snapshotEvery, WalObserver.NONE),
+        new MemberSnapshots(data, DataKeys.none(), snapshotEvery, WalObserver.NONE),
         codec(name),
         RaftObserver.NONE,
         () -> clocks.getOrDefault(name, LONG_AGO));

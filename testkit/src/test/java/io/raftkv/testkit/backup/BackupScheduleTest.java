@@ -81,8 +81,8 @@ final class BackupScheduleTest {
     }
 
     @Override
-    public boolean isEncrypted() {
-      return false;
+    public Encryption encryption() {
+      return Encryption.NONE;
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.raftkv.adapters.raft.log;
 
+import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.MalformedBytesException;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the batches in Ratis's log while no server uses the log. Changes nothing. For one use. */
 public final class BatchReader {
   private final BatchCodec codec;
+  private final BatchCipher cipher;
   private final long after;
   private final Consumer<LogEntry> batches;
   private @Nullable MalformedBytesException fault;
@@ -24,8 +25,9 @@ public final class BatchReader {
    * @param after the last entry to skip
    * @param batches receives each later batch
    */
-  public BatchReader(BatchCodec codec, long after, Consumer<LogEntry> batches) {
+  public BatchReader(BatchCodec codec, BatchCipher cipher, long after, Consumer<LogEntry> batches) {
     this.codec = codec;
+    this.cipher = cipher;
     this.after = after;
     this.batches = batches;
   }
@@ -55,7 +57,7 @@ public final class BatchReader {
           new LogEntry(
               entry.getTerm(),
               entry.getIndex(),
-              codec.decode(entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer())));
+              codec.decode(cipher.decrypt(StoredEntries.batchOf(entry)))));
     } catch (UnreadableBytesException e) {
       fault = e.in("entry " + entry.getIndex() + " in " + folder);
     } catch (MalformedBytesException e) {

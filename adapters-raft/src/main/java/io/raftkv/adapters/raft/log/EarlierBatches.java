@@ -1,8 +1,8 @@
 package io.raftkv.adapters.raft.log;
 
+import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.EarlierEntries;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
@@ -20,11 +20,13 @@ import java.util.function.Consumer;
 public final class EarlierBatches implements EarlierEntries {
   private final Path folder;
   private final BatchCodec codec;
+  private final BatchCipher cipher;
 
   /** Creates an object for the segments in the folder, whose batches have the codec's format. */
-  public EarlierBatches(Path folder, BatchCodec codec) {
+  public EarlierBatches(Path folder, BatchCodec codec, BatchCipher cipher) {
     this.folder = folder;
     this.codec = codec;
+    this.cipher = cipher;
   }
 
   @Override
@@ -44,6 +46,8 @@ public final class EarlierBatches implements EarlierEntries {
             into.accept(entry);
           }
         };
-    var _ = new BatchReader(codec, first - 1, wanted).read(folder); // a later check judges the log
+    var _ =
+        new BatchReader(codec, cipher, first - 1, wanted)
+            .read(folder); // a later check judges the log
   }
 }

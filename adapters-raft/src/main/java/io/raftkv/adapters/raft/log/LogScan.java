@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * segment and no sound entry follows. Any other bad entry is damage.
  */
 public final class LogScan {
-  private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.UTF_8);
+  static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.UTF_8);
 
   /** A limit above the size of any entry. A greater length is not the start of an entry. */
   private static final int ENTRY_BYTES_MAX = 128 << 20;
@@ -112,6 +112,15 @@ public final class LogScan {
       }
     }
     return new Result.Sound(first, next - 1, term);
+  }
+
+  /**
+   * Reads one segment. Returns what is wrong with it; null if it is sound.
+   *
+   * @throws IOException if the file cannot be read
+   */
+  static @Nullable Result read(LogSegment segment, Visitor visitor) throws IOException {
+    return new Cursor(segment, segment.first(), 0, visitor).read();
   }
 
   private static final class Cursor {

@@ -1,12 +1,14 @@
 package io.raftkv.adapters.raft.peer;
 
 import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.log.StoredEntries;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.apache.ratis.grpc.server.GroupsService;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -33,6 +35,7 @@ public final class PeerGroups implements GroupsService.Groups {
   record Replica(
       RaftServer server,
       RaftServer.Division division,
+      StoredEntries stored,
       PeerHandler handler,
       Set<Runnable> waiting,
       ReentrantLock order) {
@@ -73,13 +76,22 @@ public final class PeerGroups implements GroupsService.Groups {
 
   /** Passes Raft's messages for the cluster to this replica of the group from now on. */
   public void open(
-      String name, RaftGroupId cluster, RaftServer server, RaftServer.Division division) {
+      String name,
+      RaftGroupId cluster,
+      RaftServer server,
+      RaftServer.Division division,
+      StoredEntries stored) {
     PeerHandler handler = handlers.get(name);
     if (handler != null) {
       replicas.put(
           cluster,
           new Replica(
-              server, division, handler, ConcurrentHashMap.newKeySet(), new ReentrantLock()));
+              server,
+              division,
+              stored,
+              handler,
+              ConcurrentHashMap.newKeySet(),
+              new ReentrantLock()));
     }
   }
 
@@ -100,6 +112,13 @@ public final class PeerGroups implements GroupsService.Groups {
   public @Nullable RaftServer server(RaftGroupId cluster) {
     Replica replica = replicas.get(cluster);
     return replica == null ? null : replica.server();
+  }
+
+  @Override
+  public @Nullable AppendEntriesRequestProto toStore(
+      RaftGroupId cluster, AppendEntriesRequestProto request) {
+    Replica replica = replicas.get(cluster);
+    return replica == null ? null : replica.stored().toStore(request);
   }
 
   @Override

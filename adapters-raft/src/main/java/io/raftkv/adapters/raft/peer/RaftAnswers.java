@@ -117,8 +117,9 @@ final class RaftAnswers {
     try {
       // Ask the division itself: the server's own method would block another thread meanwhile.
       var division = (RaftServerAsynchronousProtocol) replica.division();
+      AppendEntriesRequestProto stored = replica.stored().toStore(request);
       var _ =
-          inOrder(replica, () -> division.appendEntriesAsync(request))
+          inOrder(replica, () -> division.appendEntriesAsync(stored))
               .whenComplete(
                   (answer, fault) -> {
                     if (answer == null) {

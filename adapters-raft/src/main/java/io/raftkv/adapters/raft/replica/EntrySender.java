@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.replica;
 
+import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.adapters.raft.peer.PeerLine;
 import java.io.IOException;
 import java.util.Comparator;
@@ -56,6 +57,7 @@ final class EntrySender extends LogAppenderBase {
   private static final long INSTALLING_MILLIS = 20;
 
   private final RaftTransport transport;
+  private final StoredEntries stored;
   private final AtomicLong callIds = new AtomicLong();
   private final Semaphore news = new Semaphore(0); // for the thread of the sender
   private final Object lock = new Object(); // also guards changes of the follower's next index
@@ -80,9 +82,11 @@ final class EntrySender extends LogAppenderBase {
       RaftServer.Division server,
       LeaderState leader,
       FollowerInfo follower,
-      RaftTransport transport) {
+      RaftTransport transport,
+      StoredEntries stored) {
     super(server, leader, follower);
     this.transport = transport;
+    this.stored = stored;
   }
 
   @Override
@@ -166,6 +170,7 @@ final class EntrySender extends LogAppenderBase {
     if (request == null) {
       return false;
     }
+    request = stored.toSend(request);
     resetHeartbeatTrigger();
     int entries = request.getEntriesCount();
     long first = entries == 0 ? RaftLog.INVALID_LOG_INDEX : request.getEntries(0).getIndex();

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.replica;
 
+import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.adapters.raft.peer.PeerLine;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -39,12 +40,14 @@ import org.apache.ratis.server.leader.LogAppender;
  */
 final class RaftTransport implements ServerFactory, RaftServerRpc {
   private final ReplicaNetwork network;
+  private final StoredEntries stored;
   private final Duration deadline;
 
   /** The addresses of the members, as their newest configuration names them. */
   private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
 
-  RaftTransport(ReplicaNetwork network, RaftProperties properties) {
+  RaftTransport(ReplicaNetwork network, StoredEntries stored, RaftProperties properties) {
+    this.stored = stored;
     this.network = network;
     deadline =
         Duration.ofMillis(
@@ -64,7 +67,7 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
   @Override
   public LogAppender newLogAppender(
       RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-    return new EntrySender(server, state, follower, this);
+    return new EntrySender(server, state, follower, this, stored);
   }
 
   /** Returns the calls to the member, at its present address. */

@@ -1,6 +1,8 @@
 package io.raftkv.adapters.raft.replica;
 
+import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.application.api.Leadership;
+import io.raftkv.application.port.BatchCipher;
 import io.raftkv.domain.command.CommandBatch;
 import java.io.Closeable;
 import java.io.IOException;
@@ -42,6 +44,7 @@ public final class Replica implements Closeable {
 
   private final RaftServer server;
   private final ReplicaNetwork network;
+  private final BatchCipher cipher;
   private final OpenProposals proposals;
   private final ClientId clientId = ClientId.randomId();
   private final Proposer proposer = new Proposer(clientId);
@@ -53,7 +56,9 @@ public final class Replica implements Closeable {
 
   private record CachedMembers(RaftConfiguration configuration, Members members) {}
 
-  private Replica(RaftServer server, ReplicaNetwork network, OpenProposals proposals) {
+  private Replica(
+      RaftServer server, ReplicaNetwork network, BatchCipher cipher, OpenProposals proposals) {
+    this.cipher = cipher;
     this.server = server;
     this.network = network;
     this.proposals = proposals;
@@ -80,7 +85,10 @@ public final class Replica implements Closeable {
     boolean mayLead = !ports.limit().isSet();
     RaftProperties properties = RatisSettings.of(options, mayLead);
     Parameters parameters = new Parameters();
-    GivenRpc.use(new RaftTransport(network, properties), properties, parameters);
+    GivenRpc.use(
+        new RaftTransport(network, new StoredEntries(ports.cipher()), properties),
+        properties,
+        parameters);
     RaftServer.Builder builder =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(options.nodeId()))
@@ -95,7 +103,7 @@ public final class Replica implements Closeable {
     boolean started = false;
     try {
       server.start();
-      Replica replica = new Replica(server, network, proposals);
+      Replica replica = new Replica(server, network, ports.cipher(), proposals);
       if (recovered != null) {
         replica.serve(RaftGroupId.valueOf(recovered));
       }
@@ -114,7 +122,7 @@ public final class Replica implements Closeable {
   private void serve(RaftGroupId group) throws IOException {
     RaftServer.Division open = server.getDivision(group);
     division = open;
-    network.groups().open(network.group(), group, server, open);
+    network.groups().open(network.group(), group, server, open, new StoredEntries(cipher));
   }
 
   /**
@@ -174,7 +182,8 @@ public final class Replica implements Closeable {
     RaftServer.Division open = division;
     return open == null || !open.getInfo().isLeader()
         ? CompletableFuture.completedFuture(new Submitted.NotLeader())
-        : proposer.submit(open, new Proposal(batch, encoded), callIds.incrementAndGet());
+        : proposer.submit(
+            open, new Proposal(batch, cipher.encrypt(encoded)), callIds.incrementAndGet());
   }
 
   /**

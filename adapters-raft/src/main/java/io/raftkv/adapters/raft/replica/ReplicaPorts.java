@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.log.VoteLimit;
+import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.application.port.SnapshotStore;
@@ -10,6 +11,7 @@ public record ReplicaPorts(
     ReplicatedState state,
     SnapshotStore snapshots,
     BatchCodec codec,
+    BatchCipher cipher,
     AppliedIndex applied,
     VoteLimit limit,
     ReplicaEvents events) {}

@@ -3,6 +3,7 @@ package io.raftkv.adapters.raft.replica;
 import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.VoteLimit;
+import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.ReplicatedState;
@@ -46,6 +47,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private final ReplicatedState state;
   private final SnapshotStore snapshots;
   private final BatchCodec codec;
+  private final BatchCipher cipher;
   private final AppliedIndex applied;
   private final ReplicaEvents events;
   private final OpenProposals proposals;
@@ -66,6 +68,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     state = ports.state();
     snapshots = ports.snapshots();
     codec = ports.codec();
+    cipher = ports.cipher();
     applied = ports.applied();
     events = ports.events();
   }
@@ -190,7 +193,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     CommandBatch batch =
         context instanceof Proposal proposal
             ? proposal.batch()
-            : codec.decode(data.asReadOnlyByteBuffer());
+            : codec.decode(cipher.decrypt(data.asReadOnlyByteBuffer()));
     List<Outcome> outcomes = state.apply(new LogEntry(entry.getTerm(), entry.getIndex(), batch));
     int writes = 0;
     for (Command command : batch.commands()) {

@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.argThat;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.testkit.keys.InvertingCipher;
 import io.raftkv.testkit.tls.CertificateWish;
 import io.raftkv.testkit.tls.TestAuthority;
 import java.io.ByteArrayInputStream;
@@ -16,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -23,13 +28,16 @@ import java.util.concurrent.ExecutionException;
 import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +52,8 @@ final class OlderNodeTest {
   private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
 
   private final PeerPair nodes = new PeerPair();
+  private static final InvertingCipher CIPHER = new InvertingCipher(1, true);
+
   private final PeerGroups groups = new PeerGroups();
   private final RaftServer ratis = mock(RaftServer.class);
   private @Nullable Server older;
@@ -68,7 +78,7 @@ final class OlderNodeTest {
   private String start(@Nullable PeerSecurity security) throws IOException {
     when(ratis.getId()).thenReturn(RaftPeerId.valueOf("n1"));
     groups.add("", new Handler());
-    groups.open("", RaftGroupId.valueOf(CLUSTER), ratis, mock());
+    groups.open("", RaftGroupId.valueOf(CLUSTER), ratis, mock(), new StoredEntries(CIPHER));
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new GroupsService(groups))
@@ -87,6 +97,13 @@ final class OlderNodeTest {
     if (older != null) {
       older.shutdownNow();
     }
+  }
+
+  private static LogEntryProto entry(ByteBuffer batch) {
+    return LogEntryProto.newBuilder()
+        .setStateMachineLogEntry(
+            StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(batch)))
+        .build();
   }
 
   private static RaftRpcRequestProto.Builder header(long callId) {
@@ -127,7 +144,10 @@ final class OlderNodeTest {
     when(ratis.appendEntriesAsync(any())).thenReturn(CompletableFuture.completedFuture(reply));
     CompletableFuture<AppendEntriesReplyProto> appended = new CompletableFuture<>();
     line.append(
-        AppendEntriesRequestProto.newBuilder().setServerRequest(header(7)).build(),
+        AppendEntriesRequestProto.newBuilder()
+            .setServerRequest(header(7))
+            .addEntries(entry(ByteBuffer.allocate(3)))
+            .build(),
         (answer, fault) -> {
           if (answer == null) {
             appended.completeExceptionally(fault);
@@ -136,5 +156,7 @@ final class OlderNodeTest {
           }
         });
     assertEquals(reply, appended.get());
+    LogEntryProto stored = entry(CIPHER.encrypt(ByteBuffer.allocate(3)));
+    verify(ratis).appendEntriesAsync(argThat(got -> got.getEntries(0).equals(stored)));
   }
 }

@@ -11,6 +11,8 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -52,7 +54,8 @@ final class PeerEndpointTest {
 
   PeerEndpointTest() throws IOException {
     groups.add("", new Echo());
-    groups.open("", RaftGroupId.valueOf(CLUSTER), ratis, mock());
+    groups.open(
+        "", RaftGroupId.valueOf(CLUSTER), ratis, mock(), new StoredEntries(InvertingCipher.NONE));
     nodes.serve(groups, null);
     channel = NettyChannelBuilder.forTarget(nodes.address()).usePlaintext().build();
   }

@@ -7,6 +7,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 import static org.mockito.Mockito.withSettings;
 
+import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.UUID;
@@ -88,7 +90,7 @@ final class RaftAnswersTest {
     when(((RaftServerAsynchronousProtocol) division).appendEntriesAsync(any()))
         .thenAnswer(_ -> append());
     groups.add("", mock(PeerHandler.class));
-    groups.open("", GROUP, mock(), division);
+    groups.open("", GROUP, mock(), division, new StoredEntries(InvertingCipher.NONE));
     nodes.serve(groups, null);
     ReentrantLock order = Objects.requireNonNull(groups.replica(GROUP)).order();
 

@@ -10,6 +10,9 @@ import java.util.Objects;
  * thread.
  */
 public final class DiskInputStream extends InputStream {
+  /** The largest read. The JDK keeps a buffer of that size outside the heap, for each thread. */
+  private static final int PART_BYTES = 256 * 1024;
+
   private final DiskFile file;
   private long position;
 
@@ -30,7 +33,7 @@ public final class DiskInputStream extends InputStream {
     if (length == 0) {
       return 0;
     }
-    int count = file.read(ByteBuffer.wrap(into, offset, length), position);
+    int count = file.read(ByteBuffer.wrap(into, offset, Math.min(length, PART_BYTES)), position);
     position += count;
     return count == 0 ? -1 : count;
   }

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.disk;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -74,6 +75,9 @@ public interface Folder {
    * @return the shared lock; null if the folder is locked
    */
   @Nullable Closeable tryShare(String name) throws IOException;
+
+  /** Returns the keys with which readers and writers treat the batches and snapshots in here. */
+  DataKeys keys();
 
   /** Returns the path of the name in this folder, for messages. */
   String describe(String name);

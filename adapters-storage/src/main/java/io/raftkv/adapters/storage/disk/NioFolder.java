@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.disk;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -40,9 +41,11 @@ public final class NioFolder implements Folder {
           : new FileAttribute<?>[0];
 
   private final Path path;
+  private final DataKeys keys;
 
-  private NioFolder(Path path) {
+  private NioFolder(Path path, DataKeys keys) {
     this.path = path;
+    this.keys = keys;
   }
 
   /**
@@ -50,6 +53,11 @@ public final class NioFolder implements Folder {
    * the owner can use the created folders; the permissions of existing ones stay.
    */
   public static NioFolder at(Path path) throws IOException {
+    return at(path, DataKeys.none());
+  }
+
+  /** Works as {@link #at(Path)}, for a folder whose files have these keys. */
+  public static NioFolder at(Path path, DataKeys keys) throws IOException {
     Path missing = path.toAbsolutePath();
     while (missing != null && !Files.exists(missing)) {
       missing = missing.getParent();
@@ -61,12 +69,22 @@ public final class NioFolder implements Folder {
         made = made.getParent()) {
       sync(made.getParent());
     }
-    return new NioFolder(path);
+    return new NioFolder(path, keys);
   }
 
   /** Returns the folder at the path, which must exist. Creates nothing. */
   public static NioFolder existing(Path path) {
-    return new NioFolder(path);
+    return existing(path, DataKeys.none());
+  }
+
+  /** Works as {@link #existing(Path)}, for a folder whose files have these keys. */
+  public static NioFolder existing(Path path, DataKeys keys) {
+    return new NioFolder(path, keys);
+  }
+
+  @Override
+  public DataKeys keys() {
+    return keys;
   }
 
   @Override

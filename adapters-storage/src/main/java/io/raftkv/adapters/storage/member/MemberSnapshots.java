@@ -1,6 +1,6 @@
 package io.raftkv.adapters.storage.member;
 
-import io.raftkv.adapters.storage.disk.DiskInputStream;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
@@ -9,15 +9,15 @@ import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.SnapshotKeeper;
+import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.EarlierEntries;
 import io.raftkv.application.port.MalformedBytesException;
-import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.application.port.SnapshotObserver;
 import io.raftkv.application.port.SnapshotStore;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateLoader;
 import io.raftkv.domain.state.View;
@@ -25,8 +25,6 @@ import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -46,6 +44,7 @@ public final class MemberSnapshots implements SnapshotStore {
   private static final long NONE = -1;
 
   private final Path dataFolder;
+  private final DataKeys keys;
   private final long every;
   private final SnapshotObserver observer;
   private final ExecutorService executor =
@@ -69,8 +68,9 @@ public final class MemberSnapshots implements SnapshotStore {
    *
    * @param every the least number of writes between two snapshots
    */
-  public MemberSnapshots(Path dataFolder, long every, SnapshotObserver observer) {
+  public MemberSnapshots(Path dataFolder, DataKeys keys, long every, SnapshotObserver observer) {
     this.dataFolder = dataFolder;
+    this.keys = keys;
     this.every = every;
     this.observer = observer;
   }
@@ -98,7 +98,7 @@ public final class MemberSnapshots implements SnapshotStore {
                 + dataFolder);
       }
       SnapshotFolder folder =
-          new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS)));
+          new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys));
       String damage = damageBeforeTheFirstStart(folder);
       if (damage != null) {
         return new Opened.Refused(damage);
@@ -263,7 +263,7 @@ public final class MemberSnapshots implements SnapshotStore {
       if (stored.isEmpty()) {
         throw new FileNotFoundException("there is no snapshot in " + dataFolder);
       }
-      return new DiskInputStream(folder.open(stored.getFirst()));
+      return folder.open(stored.getFirst());
     } finally {
       writing.unlock();
     }
@@ -272,19 +272,10 @@ public final class MemberSnapshots implements SnapshotStore {
   @Override
   public View adopt(InputStream from) throws IOException, MalformedBytesException {
     SnapshotFolder folder = folder();
-    ReadableByteChannel channel = Channels.newChannel(from);
+
     writing.lock();
     try {
-      View view =
-          folder
-              .adopt(
-                  into -> {
-                    while (into.hasRemaining() && channel.read(into) >= 0) {
-                      // Read until the buffer is full or the stream ends.
-                    }
-                  })
-              .header()
-              .view();
+      View view = folder.adopt(SnapshotReader.Source.of(from)).header().view();
       newest = view;
       oldest = NONE;
       return view;

@@ -1,12 +1,15 @@
 package io.raftkv.adapters.storage.member;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.application.api.Snapshot;
+import io.raftkv.application.port.MissingKeyException;
 import io.raftkv.application.port.StateExport;
 import io.raftkv.domain.state.StateSource;
 import io.raftkv.domain.state.View;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,11 +24,13 @@ public final class TemporarySnapshots implements StateExport {
   private static final String SUFFIX = ".tmp";
 
   private final Path folder;
+  private final DataKeys keys;
   private boolean isClean;
 
   /** Creates an object for the data folder. Nothing is touched before the first snapshot. */
-  public TemporarySnapshots(Path folder) {
+  public TemporarySnapshots(Path folder, DataKeys keys) {
     this.folder = folder;
+    this.keys = keys;
   }
 
   @Override
@@ -33,16 +38,13 @@ public final class TemporarySnapshots implements StateExport {
     removeOld();
     Path file = Files.createTempFile(folder, PREFIX, SUFFIX);
     boolean written = false;
-    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      long bytes =
-          SnapshotWriter.write(
-              state,
-              System.currentTimeMillis(),
-              part -> {
-                while (part.hasRemaining()) {
-                  var _ = channel.write(part);
-                }
-              });
+    try {
+      long bytes;
+      try (OutputStream plain = Files.newOutputStream(file);
+          OutputStream out = keys.encrypt(plain)) {
+        bytes =
+            SnapshotWriter.write(state, System.currentTimeMillis(), SnapshotWriter.Sink.of(out));
+      }
       written = true;
       View view = state.view();
       return new Snapshot(
@@ -51,7 +53,7 @@ public final class TemporarySnapshots implements StateExport {
           view.revision(),
           view.keys(),
           bytes,
-          () -> Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE));
+          () -> open(file));
     } finally {
       if (!written) {
         Files.deleteIfExists(file);
@@ -59,14 +61,27 @@ public final class TemporarySnapshots implements StateExport {
     }
   }
 
-  /** Removes what a process has left that was killed. */
+  private InputStream open(Path file) throws IOException {
+    try {
+      return keys.decrypt(
+          Files.newInputStream(file, StandardOpenOption.DELETE_ON_CLOSE), file.toString());
+    } catch (MissingKeyException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
   private synchronized void removeOld() throws IOException {
     if (!isClean) {
       isClean = true;
-      try (DirectoryStream<Path> old = Files.newDirectoryStream(folder, PREFIX + "*" + SUFFIX)) {
-        for (Path file : old) {
-          Files.deleteIfExists(file);
-        }
+      removeLeftovers(folder);
+    }
+  }
+
+  /** Removes the files that a killed process has left in the data folder. */
+  public static void removeLeftovers(Path folder) throws IOException {
+    try (DirectoryStream<Path> old = Files.newDirectoryStream(folder, PREFIX + "*" + SUFFIX)) {
+      for (Path file : old) {
+        Files.deleteIfExists(file);
       }
     }
   }

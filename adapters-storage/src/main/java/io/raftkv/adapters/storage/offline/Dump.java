@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
@@ -9,7 +10,6 @@ import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
@@ -76,7 +76,8 @@ public final class Dump {
    *
    * @throws IOException if a file cannot be read
    */
-  public static Result ofFolder(Path dataFolder, Range range, DumpSink sink, Progress progress)
+  public static Result ofFolder(
+      Path dataFolder, DataKeys keys, Range range, DumpSink sink, Progress progress)
       throws IOException {
     if (Files.exists(dataFolder.resolve(DataFolderNames.MEMBER))) {
       return new Result.Unusable(
@@ -84,7 +85,7 @@ public final class Dump {
               + " belongs to a node of a cluster, whose log is not shown; give a file of its"
               + " snapshots by --from");
     }
-    return switch (OfflineFolder.open(dataFolder, progress)) {
+    return switch (OfflineFolder.open(dataFolder, keys, progress)) {
       case OfflineFolder.Result.Unusable(String reason) -> new Result.Unusable(reason);
       case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
         try (folder) {
@@ -180,14 +181,15 @@ public final class Dump {
    *
    * @throws IOException if the file cannot be read
    */
-  public static Result ofFile(Path file, Range range, DumpSink sink, Progress progress)
-      throws IOException {
+  public static Result ofFile(
+      Path file, DataKeys keys, Range range, DumpSink sink, Progress progress) throws IOException {
     Path name = file.getFileName();
     if (name == null) {
       return new Result.Unusable(file + " is not a file");
     }
     try {
-      return ofFile(ReadOnlyFolder.holding(file, progress), name.toString(), range, sink, progress);
+      return ofFile(
+          ReadOnlyFolder.holding(file, keys, progress), name.toString(), range, sink, progress);
     } catch (UnreadableBytesException e) {
       return new Result.Unusable(String.valueOf(e.getMessage()));
     }

@@ -8,7 +8,6 @@ import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.state.StateCheck;
@@ -114,7 +113,8 @@ final class FileReports implements RecoveryTarget {
    * @param last whether the segment is the last one
    * @param provenIndex the index of an entry that is known to have been durable, as all before it
    */
-  FileReport of(SegmentFile segment, boolean last, long provenIndex) throws UnreadableBytesException {
+  FileReport of(SegmentFile segment, boolean last, long provenIndex)
+      throws UnreadableBytesException {
     if (!reports.containsKey(segment.name())) {
       try {
         segmentRead(

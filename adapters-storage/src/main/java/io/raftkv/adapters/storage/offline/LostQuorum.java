@@ -1,13 +1,13 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
-import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.state.View;
 import java.io.Closeable;
@@ -28,16 +28,19 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LostQuorum {
   private final Path dataFolder;
+  private final DataKeys keys;
   private final StoppedMember member;
   private final SeedState state;
   private final boolean takesShards;
   private final List<SnapshotFolder.Stored> bad = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
 
-  private LostQuorum(Path dataFolder, StoppedMember member, SeedState state, boolean takesShards) {
+  private LostQuorum(
+      Path dataFolder, DataKeys keys, StoppedMember member, SeedState state, boolean takesShards) {
     this.state = state;
     this.takesShards = takesShards;
     this.dataFolder = dataFolder;
+    this.keys = keys;
     this.member = member;
   }
 
@@ -85,19 +88,22 @@ public final class LostQuorum {
    * @param dryRun whether to report only and change nothing
    * @throws IOException if a file cannot be read, or if the disk fails or is full
    */
-  public static Result of(Path dataFolder, StoppedMember member, boolean dryRun, Progress progress)
+  public static Result of(
+      Path dataFolder, DataKeys keys, StoppedMember member, boolean dryRun, Progress progress)
       throws IOException {
     try {
-      return recover(new LostQuorum(dataFolder, member, new SeedState(), false), dryRun, progress);
+      return recover(
+          new LostQuorum(dataFolder, keys, member, new SeedState(), false), dryRun, progress);
     } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
     }
   }
 
   /** Loads the newest state of any group, and changes no file. */
-  static Result read(Path dataFolder, StoppedMember member, SeedState into) throws IOException {
+  static Result read(Path dataFolder, DataKeys keys, StoppedMember member, SeedState into)
+      throws IOException {
     try {
-      return recover(new LostQuorum(dataFolder, member, into, true), true, Progress.NONE);
+      return recover(new LostQuorum(dataFolder, keys, member, into, true), true, Progress.NONE);
     } catch (UnreadableBytesException e) {
       return new Result.Refused(String.valueOf(e.getMessage()));
     }
@@ -135,7 +141,8 @@ public final class LostQuorum {
   private Result run(StoppedMember.Identity identity, boolean dryRun, Progress progress)
       throws IOException, UnreadableBytesException {
     Path path = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
-    Folder read = new ReadOnlyFolder(NioFolder.existing(path), Files.isDirectory(path), progress);
+    Folder read =
+        new ReadOnlyFolder(NioFolder.existing(path, keys), Files.isDirectory(path), progress);
     SnapshotFolder snapshots = new SnapshotFolder(read);
     long covered = load(snapshots, progress);
     return switch (member.read(covered, entry -> state.state().apply(entry))) {
@@ -231,7 +238,7 @@ public final class LostQuorum {
    */
   private Kept writeSeed() throws IOException {
     SnapshotFolder snapshots =
-        new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS)));
+        new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys));
     for (SnapshotFolder.Stored damaged : bad) {
       snapshots.setAside(damaged);
     }

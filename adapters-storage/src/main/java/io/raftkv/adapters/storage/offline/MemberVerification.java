@@ -1,11 +1,11 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
-import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.UnreadableBytesException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,20 +37,26 @@ public final class MemberVerification {
    *
    * @throws IOException if the folders or the node's identity cannot be read
    */
-  public static Result of(Path dataFolder, StoppedMember member, Progress progress)
+  public static Result of(Path dataFolder, DataKeys keys, StoppedMember member, Progress progress)
       throws IOException {
     try {
       StoppedMember.Identity identity = member.identity();
-      return identity == null ? new Result.NoMember() : of(dataFolder, identity, member, progress);
+      return identity == null
+          ? new Result.NoMember()
+          : of(dataFolder, keys, identity, member, progress);
     } catch (UnreadableBytesException e) {
       return new Result.Unusable(String.valueOf(e.getMessage()));
     }
   }
 
   private static Result of(
-      Path dataFolder, StoppedMember.Identity identity, StoppedMember member, Progress progress)
+      Path dataFolder,
+      DataKeys keys,
+      StoppedMember.Identity identity,
+      StoppedMember member,
+      Progress progress)
       throws IOException, UnreadableBytesException {
-    return switch (OfflineFolder.open(dataFolder, progress)) {
+    return switch (OfflineFolder.open(dataFolder, keys, progress)) {
       case OfflineFolder.Result.Unusable(String reason) -> new Result.Unusable(reason);
       case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
         try (folder) {
@@ -82,7 +88,7 @@ public final class MemberVerification {
         case FileReport.Segment _ -> throw new IllegalStateException("a snapshot is no segment");
       }
     }
-    StoppedMember.Log log = member.read(Long.MAX_VALUE, entry -> {});
+    StoppedMember.Log log = member.read(covered, entry -> {});
     String refusal = member.objection();
     if (refusal == null) {
       refusal = strayLog(dataFolder, folder.log());

@@ -1,12 +1,12 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.state.View;
 import java.io.Closeable;
@@ -62,7 +62,7 @@ public final class Migration {
    *
    * @throws IOException if a file cannot be read, or if the disk fails or is full
    */
-  public static Result of(Path dataFolder, Progress progress) throws IOException {
+  public static Result of(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
     String objection = OfflineFolder.objection(dataFolder);
     if (objection != null) {
       return new Result.Refused(objection);
@@ -73,8 +73,8 @@ public final class Migration {
               + " belongs to a node of a cluster already: start it with raft.enabled, and without"
               + " raft.bootstrap or with it");
     }
-    NioFolder log = NioFolder.at(dataFolder.resolve(DataFolderNames.LOG));
-    NioFolder snapshots = NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS));
+    NioFolder log = NioFolder.at(dataFolder.resolve(DataFolderNames.LOG), keys);
+    NioFolder snapshots = NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys);
     try (Closeable lock = log.tryLock(DataFolderNames.LOCK)) {
       return lock == null
           ? new Result.Refused(
@@ -85,7 +85,8 @@ public final class Migration {
     }
   }
 
-  private Result run(Folder log, Folder snapshotFiles) throws IOException, UnreadableBytesException {
+  private Result run(Folder log, Folder snapshotFiles)
+      throws IOException, UnreadableBytesException {
     SeedState state = new SeedState();
     Folder logRead = new ReadOnlyFolder(log, true, progress);
     SnapshotFolder read = new SnapshotFolder(new ReadOnlyFolder(snapshotFiles, true, progress));

@@ -42,7 +42,7 @@ final class Occupants {
         case DataFolderNames.LOG -> add(found, name, names(entry), Occupants::isLock);
         case DataFolderNames.SNAPSHOTS ->
             add(found, name, names(entry), SnapshotFolder::isUnfinished);
-        case LOST_AND_FOUND, DataFolderNames.RESTORING -> {}
+        case LOST_AND_FOUND, DataFolderNames.KEYRING, DataFolderNames.RESTORING -> {}
         case DataFolderNames.SHARDS -> {
           if (!Files.exists(dataFolder.resolve(DataFolderNames.RESTORING))) {
             found.add(name + "/");

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
@@ -25,7 +26,7 @@ record OfflineFolder(Folder log, Folder snapshots, Closeable share) implements C
     record Opened(OfflineFolder folder) implements Result {}
   }
 
-  static Result open(Path dataFolder, Progress progress) throws IOException {
+  static Result open(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
     String objection = objection(dataFolder);
     if (objection != null) {
       return new Result.Unusable(objection);
@@ -34,8 +35,9 @@ record OfflineFolder(Folder log, Folder snapshots, Closeable share) implements C
     Path snapshots = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
     return open(
         dataFolder.toString(),
-        new ReadOnlyFolder(NioFolder.existing(log), Files.isDirectory(log), progress),
-        new ReadOnlyFolder(NioFolder.existing(snapshots), Files.isDirectory(snapshots), progress));
+        new ReadOnlyFolder(NioFolder.existing(log, keys), Files.isDirectory(log), progress),
+        new ReadOnlyFolder(
+            NioFolder.existing(snapshots, keys), Files.isDirectory(snapshots), progress));
   }
 
   /** Returns why this is not a data folder, or null if it may be one. */

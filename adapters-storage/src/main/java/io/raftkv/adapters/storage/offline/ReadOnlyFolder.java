@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
@@ -28,10 +29,10 @@ final class ReadOnlyFolder implements Folder {
   }
 
   /** Returns the folder of the file. Its paths in messages begin as the file's path does. */
-  static ReadOnlyFolder holding(Path file, Progress progress) {
+  static ReadOnlyFolder holding(Path file, DataKeys keys, Progress progress) {
     Path parent = file.getParent();
     return new ReadOnlyFolder(
-        NioFolder.existing(parent == null ? Path.of("") : parent), true, progress);
+        NioFolder.existing(parent == null ? Path.of("") : parent, keys), true, progress);
   }
 
   @Override
@@ -47,6 +48,11 @@ final class ReadOnlyFolder implements Folder {
   @Override
   public @Nullable Closeable tryShare(String name) throws IOException {
     return folder.tryShare(name);
+  }
+
+  @Override
+  public DataKeys keys() {
+    return folder.keys();
   }
 
   @Override

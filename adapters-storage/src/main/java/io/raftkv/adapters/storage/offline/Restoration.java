@@ -1,13 +1,14 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.state.StateCheck;
@@ -74,11 +75,12 @@ public final class Restoration {
   }
 
   /**
-   * Restores a file, which is verified as a whole before anything is written.
+   * Restores a plain file, which is verified as a whole before anything is written.
    *
    * @throws IOException if the file or the disk fails, or if the disk is full
    */
-  public static Result of(Path file, Path dataFolder, Progress progress) throws IOException {
+  public static Result of(Path file, Path dataFolder, DataKeys keys, Progress progress)
+      throws IOException {
     List<String> occupants = Occupants.of(dataFolder);
     if (!occupants.isEmpty()) {
       return occupied(dataFolder.toString(), occupants);
@@ -87,11 +89,18 @@ public final class Restoration {
     if (name == null) {
       return new Result.Refused(file + " is not a file");
     }
-    Folder source = ReadOnlyFolder.holding(file, progress);
+    Folder source = ReadOnlyFolder.holding(file, DataKeys.none(), progress);
     try (DiskFile snapshot = source.openToRead(name.toString())) {
       progress.expect(2 * snapshot.size());
-      var _ = SnapshotReader.load(new SnapshotFolder.FileSource(snapshot), new StateCheck());
-      return into(dataFolder, file.toString(), new SnapshotFolder.FileSource(snapshot), true);
+      var _ =
+          SnapshotReader.load(
+              SnapshotReader.Source.of(new DiskInputStream(snapshot)), new StateCheck());
+      return into(
+          dataFolder,
+          keys,
+          file.toString(),
+          SnapshotReader.Source.of(new DiskInputStream(snapshot)),
+          true);
     } catch (UnreadableBytesException e) {
       return unreadable(file.toString(), e);
     } catch (MalformedSnapshotException e) {
@@ -106,28 +115,35 @@ public final class Restoration {
    * @param from the origin of the stream, for messages
    * @throws IOException if the stream or the disk fails, or if the disk is full
    */
-  public static Result of(InputStream in, String from, Path dataFolder, Progress progress)
+  public static Result of(
+      InputStream in, String from, Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
-    return of(in, from, dataFolder, progress, true);
+    return of(in, from, dataFolder, keys, progress, true);
   }
 
   /**
-   * Works as {@link #of(InputStream, String, Path, Progress)}, for a server that only shows the
-   * state. Its revisions begin with the snapshot's and do not leap ahead.
+   * Works as {@link #of(InputStream, String, Path, DataKeys, Progress)}, for a server that only
+   * shows the state. Its revisions begin with the snapshot's and do not leap ahead.
    */
-  public static Result onTrial(InputStream in, String from, Path dataFolder, Progress progress)
+  public static Result onTrial(
+      InputStream in, String from, Path dataFolder, DataKeys keys, Progress progress)
       throws IOException {
-    return of(in, from, dataFolder, progress, false);
+    return of(in, from, dataFolder, keys, progress, false);
   }
 
   private static Result of(
-      InputStream in, String from, Path dataFolder, Progress progress, boolean restored)
+      InputStream in,
+      String from,
+      Path dataFolder,
+      DataKeys keys,
+      Progress progress,
+      boolean restored)
       throws IOException {
     List<String> occupants = Occupants.of(dataFolder);
     if (!occupants.isEmpty()) {
       return occupied(dataFolder.toString(), occupants);
     }
-    return into(dataFolder, from, source(in, progress), restored);
+    return into(dataFolder, keys, from, source(in, progress), restored);
   }
 
   static SnapshotReader.Source source(InputStream in, Progress progress) {
@@ -142,12 +158,12 @@ public final class Restoration {
   }
 
   private static Result into(
-      Path dataFolder, String from, SnapshotReader.Source source, boolean restored)
+      Path dataFolder, DataKeys keys, String from, SnapshotReader.Source source, boolean restored)
       throws IOException {
     return into(
         dataFolder.toString(),
         NioFolder.at(dataFolder.resolve(DataFolderNames.LOG)),
-        NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS)),
+        NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys),
         from,
         source,
         restored);

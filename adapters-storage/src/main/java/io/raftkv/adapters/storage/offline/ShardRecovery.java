@@ -1,7 +1,10 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.disk.DiskOutputStream;
 import io.raftkv.adapters.storage.disk.NioFolder;
-import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.application.port.StoppedMember;
 import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
@@ -18,6 +21,7 @@ import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.Territory;
 import io.raftkv.domain.state.View;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * time is in memory. The folders are only read. For one thread.
  */
 public final class ShardRecovery {
+  private static final String WHOLE = "backup.rkv";
   private static final Comparator<Replica> BY_AGE =
       Comparator.comparingLong((Replica replica) -> replica.view().appliedTerm())
           .thenComparingLong(replica -> replica.view().appliedIndex());
@@ -46,7 +51,12 @@ public final class ShardRecovery {
   private @Nullable String clusterId;
 
   private record Replica(
-      long group, Path folder, StoppedMember member, View view, Territory territory) {}
+      long group,
+      Path folder,
+      DataKeys keys,
+      StoppedMember member,
+      View view,
+      Territory territory) {}
 
   /**
    * Keys that no folder has.
@@ -64,9 +74,10 @@ public final class ShardRecovery {
    * @param group the id of the shard; 0 for the first group
    * @return why the node's folders must not be used; null if they may
    */
-  public @Nullable String add(long group, Path folder, StoppedMember member) throws IOException {
+  public @Nullable String add(long group, Path folder, DataKeys keys, StoppedMember member)
+      throws IOException {
     SeedState state = new SeedState();
-    switch (LostQuorum.read(folder, member, state)) {
+    switch (LostQuorum.read(folder, keys, member, state)) {
       case LostQuorum.Result.Refused(String reason) -> {
         if (group == 0) {
           return reason;
@@ -84,7 +95,7 @@ public final class ShardRecovery {
         if (group == 0 || !state.territory().isUndivided()) { // else it has never had keys
           newest.merge(
               group,
-              new Replica(group, folder, member, state.view(), state.territory()),
+              new Replica(group, folder, keys, member, state.view(), state.territory()),
               BinaryOperator.maxBy(BY_AGE));
         }
       }
@@ -184,9 +195,14 @@ public final class ShardRecovery {
         }
       }
       MergedState state = new MergedState(Objects.requireNonNull(frame), keys);
-      SnapshotFolder.Written written =
-          new SnapshotFolder(NioFolder.at(work.path())).write(state, System.currentTimeMillis());
-      Path whole = work.path().resolve(written.stored().name());
+      Path whole = work.path().resolve(WHOLE);
+      try (DiskFile disk = NioFolder.existing(work.path()).create(WHOLE)) {
+        try (OutputStream out = keysOfBackup().encryptBackup(DiskOutputStream.to(disk))) {
+          var _ =
+              SnapshotWriter.write(state, System.currentTimeMillis(), SnapshotWriter.Sink.of(out));
+        }
+        disk.sync();
+      }
       if (whole.getFileSystem().supportedFileAttributeViews().contains("posix")) {
         Files.setPosixFilePermissions(whole, PosixFilePermissions.fromString("rw-------"));
       }
@@ -196,6 +212,15 @@ public final class ShardRecovery {
     } catch (UncheckedIOException e) {
       throw Objects.requireNonNull(e.getCause());
     }
+  }
+
+  /** Returns keys that encrypt the backup if any of its data were encrypted. */
+  private DataKeys keysOfBackup() {
+    return newest.values().stream()
+        .map(Replica::keys)
+        .filter(DataKeys::encrypts)
+        .findFirst()
+        .orElseGet(DataKeys::none);
   }
 
   private static SpooledKeys spool(WorkFolder work, StateImage image, KeyRange range) {
@@ -213,7 +238,7 @@ public final class ShardRecovery {
   /** Loads a group, and finishes the transactions that other groups have committed. */
   private StateImage settled(Replica replica) throws IOException {
     SeedState state = new SeedState();
-    if (LostQuorum.read(replica.folder(), replica.member(), state)
+    if (LostQuorum.read(replica.folder(), replica.keys(), replica.member(), state)
         instanceof LostQuorum.Result.Refused(String reason)) {
       throw new IOException(reason);
     }

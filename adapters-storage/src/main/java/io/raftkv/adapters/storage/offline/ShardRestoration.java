@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.member.FirstMembers;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
@@ -7,7 +8,6 @@ import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.shard.Shard;
@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShardRestoration {
   private final SortedBackup backup;
   private final SnapshotHeader header;
+  private final DataKeys dataKeys;
 
   /** A test of one group's keys. */
   @FunctionalInterface
@@ -46,7 +47,8 @@ public final class ShardRestoration {
     Restoration.Result of(ShardRestoration read) throws IOException;
   }
 
-  private ShardRestoration(SortedBackup backup, SnapshotHeader header) {
+  private ShardRestoration(SortedBackup backup, SnapshotHeader header, DataKeys dataKeys) {
+    this.dataKeys = dataKeys;
     this.backup = backup;
     this.header = header;
   }
@@ -69,7 +71,12 @@ public final class ShardRestoration {
    * @param cluster null for one plain store with all keys
    */
   public static Restoration.Result of(
-      InputStream in, String from, Path dataFolder, @Nullable NewCluster cluster, Progress progress)
+      InputStream in,
+      String from,
+      Path dataFolder,
+      DataKeys keys,
+      @Nullable NewCluster cluster,
+      Progress progress)
       throws IOException {
     try (Closeable lock =
         NioFolder.at(dataFolder.resolve(DataFolderNames.LOG)).tryLock(DataFolderNames.LOCK)) {
@@ -87,6 +94,7 @@ public final class ShardRestoration {
           read(
               Restoration.source(in, progress),
               from,
+              keys,
               new SortedBackup(
                   work,
                   (shard, map) ->
@@ -104,25 +112,28 @@ public final class ShardRestoration {
    * Restores one group after the other for a trial, so that only the largest must fit in memory.
    */
   public static Restoration.Result onTrial(
-      InputStream in, String from, Path folder, Trial trial, Progress progress) throws IOException {
+      InputStream in, String from, Path folder, DataKeys keys, Trial trial, Progress progress)
+      throws IOException {
     try (WorkFolder work = WorkFolder.at(folder.resolve(DataFolderNames.RESTORING))) {
       return read(
           Restoration.source(in, progress),
           from,
+          keys,
           new SortedBackup(work, (_, _) -> true),
           read -> read.tryEach(work, trial));
     }
   }
 
   private static Restoration.Result read(
-      SnapshotReader.Source source, String from, SortedBackup backup, Use use) throws IOException {
+      SnapshotReader.Source source, String from, DataKeys keys, SortedBackup backup, Use use)
+      throws IOException {
     try {
       SnapshotHeader header;
       try (backup) {
         header = SnapshotReader.load(source, backup);
       }
       return backup.layout().held().isAll()
-          ? use.of(new ShardRestoration(backup, header))
+          ? use.of(new ShardRestoration(backup, header, keys))
           : new Restoration.Result.Refused(partial(from));
     } catch (UnreadableBytesException e) {
       return Restoration.unreadable(from, e);
@@ -199,7 +210,7 @@ public final class ShardRestoration {
   private SnapshotSummary write(Path dataFolder, StateFrame frame, List<SpooledKeys> keys)
       throws IOException {
     SnapshotFolder snapshots =
-        new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS)));
+        new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), dataKeys));
     snapshots.removeUnfinished();
     MergedState state = new MergedState(frame, keys);
     var _ = snapshots.write(state, header.createdAtMillis());

@@ -1,11 +1,10 @@
 package io.raftkv.adapters.storage.offline;
 
-import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.cipher.DamagedFileException;
+import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
-import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.DirectoryEntry;
 import io.raftkv.domain.key.Key;
@@ -17,6 +16,7 @@ import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateDigest;
 import io.raftkv.domain.state.StateSink;
 import java.io.IOException;
+import java.io.InputStream;
 
 /** Shows the keys of a snapshot, block by block, and checks them as a start does. */
 final class SnapshotDump implements StateSink {
@@ -32,8 +32,9 @@ final class SnapshotDump implements StateSink {
   static Dump.Result of(Folder folder, String name, long limit, DumpSink sink)
       throws IOException, UnreadableBytesException {
     SnapshotDump dump = new SnapshotDump(sink, limit);
-    try (DiskFile file = folder.openToRead(name)) {
-      SnapshotFolder.FileSource source = new SnapshotFolder.FileSource(file);
+    try (InputStream in =
+        folder.keys().decrypt(new DiskInputStream(folder.openToRead(name)), name)) {
+      SnapshotReader.Source source = SnapshotReader.Source.of(in);
       SnapshotReader.Opening opening =
           header -> {
             sink.snapshot(folder.describe(name), SnapshotSummary.of(header));
@@ -50,6 +51,8 @@ final class SnapshotDump implements StateSink {
       return new Dump.Result.Whole(Math.min(dump.keys(), limit));
     } catch (UnreadableBytesException e) {
       throw e.in(folder.describe(name));
+    } catch (DamagedFileException e) {
+      return new Dump.Result.Damaged(folder.describe(name) + " is corrupt " + e.getMessage());
     } catch (MalformedSnapshotException e) {
       return dump.isEnough()
           ? new Dump.Result.Whole(limit)

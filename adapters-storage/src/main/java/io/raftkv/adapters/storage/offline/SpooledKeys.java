@@ -1,5 +1,7 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.application.port.MissingKeyException;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -21,22 +23,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
-import java.util.zip.CRC32C;
-import java.util.zip.CheckedInputStream;
-import java.util.zip.CheckedOutputStream;
-import java.util.zip.Checksum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one range in a temporary file. They are added in order, and can be read once the file
- * is closed. Faults of the disk are thrown as {@link UncheckedIOException}. For one thread.
+ * The keys of one range in a temporary, encrypted file. They are added in order, and can be read
+ * once the file is closed. Faults of the disk are thrown as {@link UncheckedIOException}. For one
+ * thread.
  */
 final class SpooledKeys implements HeldKeys {
   private final Path file;
   private final KeyRange range;
   private final long revision;
   private final Set<Long> leases = new HashSet<>();
-  private final Checksum written = new CRC32C();
+  private final DataKeys cipher = DataKeys.temporary(); // also notices damage
   private @Nullable DataOutputStream out;
   private long count;
   private int longestKeyBytes;
@@ -52,8 +51,7 @@ final class SpooledKeys implements HeldKeys {
       if (out == null) {
         out =
             new DataOutputStream(
-                new BufferedOutputStream(
-                    new CheckedOutputStream(Files.newOutputStream(file), written)));
+                new BufferedOutputStream(cipher.encrypt(Files.newOutputStream(file))));
       }
       out.writeInt(key.size());
       out.write(key.toByteArray());
@@ -106,10 +104,10 @@ final class SpooledKeys implements HeldKeys {
     if (count == 0) {
       return;
     }
-    Checksum read = new CRC32C();
+
     try (DataInputStream in =
         new DataInputStream(
-            new BufferedInputStream(new CheckedInputStream(Files.newInputStream(file), read)))) {
+            new BufferedInputStream(cipher.decrypt(Files.newInputStream(file), file.toString())))) {
       for (long i = 0; i < count; i++) {
         Key key = Key.wrap(in.readNBytes(in.readInt()));
         Value value = Value.wrap(in.readNBytes(in.readInt()));
@@ -120,9 +118,9 @@ final class SpooledKeys implements HeldKeys {
           return;
         }
       }
-      if (read.getValue() != written.getValue()) {
-        throw new IOException(file + " holds other data than were written");
-      }
+    } catch (MissingKeyException e) {
+      throw new UncheckedIOException(
+          new IOException(file + " holds other data than were written", e));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

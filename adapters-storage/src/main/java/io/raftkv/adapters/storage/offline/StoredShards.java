@@ -1,6 +1,6 @@
 package io.raftkv.adapters.storage.offline;
 
-import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
@@ -29,8 +29,8 @@ public final class StoredShards {
   private StoredShards() {}
 
   /** Returns whether the file is a snapshot that has only some keys of its store. */
-  public static boolean isPartial(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
+  public static boolean isPartial(Path file, DataKeys keys) throws IOException {
+    try (InputStream in = keys.decrypt(Files.newInputStream(file), file.toString())) {
       return SnapshotReader.shards(Restoration.source(in, Progress.NONE)).stream()
           .anyMatch(
               entry -> entry instanceof ShardEntry.Holding holding && !holding.held().isAll());
@@ -40,16 +40,17 @@ public final class StoredShards {
   }
 
   /** Returns the table of shards of a stopped node whose folders are sound. */
-  public static ShardMap table(Path dataFolder, StoppedMember member) throws IOException {
+  public static ShardMap table(Path dataFolder, DataKeys keys, StoppedMember member)
+      throws IOException {
     StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
     Path path = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
-    SnapshotFolder folder = new SnapshotFolder(NioFolder.existing(path));
+    SnapshotFolder folder = new SnapshotFolder(NioFolder.existing(path, keys));
     List<SnapshotFolder.Stored> stored = Files.isDirectory(path) ? folder.newestFirst() : List.of();
     try {
       if (!stored.isEmpty()) {
         StateLoader loader = machine.loader();
-        try (DiskFile file = folder.open(stored.getFirst())) {
-          SnapshotReader.shards(new SnapshotFolder.FileSource(file)).forEach(loader::add);
+        try (InputStream in = folder.open(stored.getFirst())) {
+          SnapshotReader.shards(SnapshotReader.Source.of(in)).forEach(loader::add);
         }
         machine.install(loader, new View(0, stored.getFirst().index(), 0, 0, 0, loader.hash()));
       }

@@ -1,11 +1,11 @@
 package io.raftkv.adapters.storage.offline;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,8 +43,8 @@ public final class Verification {
    *
    * @throws IOException if the folders cannot be read; an unreadable file is reported as damage
    */
-  public static Result of(Path dataFolder, Progress progress) throws IOException {
-    return switch (OfflineFolder.open(dataFolder, progress)) {
+  public static Result of(Path dataFolder, DataKeys keys, Progress progress) throws IOException {
+    return switch (OfflineFolder.open(dataFolder, keys, progress)) {
       case OfflineFolder.Result.Unusable(String reason) -> new Result.Unusable(reason);
       case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
         try (folder) {

@@ -23,5 +23,8 @@ public final class DataFolderNames {
   /** The folder in which a restore sorts keys by shard. It exists until the restore is done. */
   public static final String RESTORING = "restoring";
 
+  /** The folder with the wrapped data keys of an encrypted node. */
+  public static final String KEYRING = "keyring";
+
   private DataFolderNames() {}
 }

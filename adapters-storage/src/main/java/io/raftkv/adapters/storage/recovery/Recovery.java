@@ -6,7 +6,6 @@ import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -101,8 +100,8 @@ public final class Recovery {
   /**
    * Reads the snapshot and the log, and decides whether the state is complete.
    *
-   * @throws UnreadableBytesException if a key is missing, or a later version wrote one of the files or entries; the older
-   *     ones alone would make a state that never existed
+   * @throws UnreadableBytesException if a key is missing, or a later version wrote one of the files
+   *     or entries; the older ones alone would make a state that never existed
    * @throws IOException if a file cannot be read
    */
   public Result run() throws IOException, UnreadableBytesException {

@@ -5,9 +5,8 @@ import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
-import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.state.StateLoader;
 import java.io.IOException;
@@ -21,7 +20,8 @@ public interface RecoveryTarget {
   /**
    * Loads the snapshot, whole or not at all.
    *
-   * @throws UnreadableBytesException if a key is missing, or a later version wrote the snapshot; no other may be tried then
+   * @throws UnreadableBytesException if a key is missing, or a later version wrote the snapshot; no
+   *     other may be tried then
    * @throws MalformedSnapshotException if the snapshot is damaged; an older one may be tried then
    */
   SnapshotHeader load(SnapshotFolder snapshots, SnapshotFolder.Stored stored)

@@ -1,10 +1,9 @@
 package io.raftkv.adapters.storage.segment;
 
 import io.raftkv.adapters.storage.codec.BatchDecoder;
-import io.raftkv.adapters.storage.codec.MalformedBatchException;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
@@ -95,8 +94,8 @@ public final class SegmentReader {
   /**
    * Passes the entries to the sink in order, and returns how the segment ends.
    *
-   * @throws UnreadableBytesException if a key is missing, or a later version wrote the segment or one of its entries; the
-   *     sink has received the entries before that one
+   * @throws UnreadableBytesException if a key is missing, or a later version wrote the segment or
+   *     one of its entries; the sink has received the entries before that one
    */
   public End read(Sink sink) throws IOException, UnreadableBytesException {
     try (DiskFile disk = folder.openToRead(file.name());
@@ -117,7 +116,8 @@ public final class SegmentReader {
     }
   }
 
-  private @Nullable String faultOfHeader(ByteBuffer header, long size) throws UnreadableBytesException {
+  private @Nullable String faultOfHeader(ByteBuffer header, long size)
+      throws UnreadableBytesException {
     try {
       return RecordFormat.faultOfHeader(header, size, file.firstIndex());
     } catch (UnreadableBytesException e) {
@@ -140,11 +140,12 @@ public final class SegmentReader {
       int length = RecordFormat.length(segment, at);
       int payload = at + RecordFormat.RECORD_HEADER_BYTES;
       try {
-        LogEntry entry = new LogEntry(next, BatchDecoder.decode(segment.slice(payload, length)));
+        ByteBuffer batch = folder.keys().decrypt(segment.slice(payload, length));
+        LogEntry entry = new LogEntry(next, BatchDecoder.decode(batch));
         sink.entry(entry, at, RecordFormat.durableIndex(segment, at));
       } catch (UnreadableBytesException e) {
         throw e.in("entry " + next + " in " + folder.describe(file.name()));
-      } catch (MalformedBatchException e) {
+      } catch (MalformedBytesException e) {
         return corrupt(at, "entry " + next + " cannot be read: " + e.getMessage(), next);
       }
       chain.update(segment.slice(at, RecordFormat.RECORD_HEADER_BYTES));

@@ -1,18 +1,25 @@
 package io.raftkv.adapters.storage.snapshot;
 
+import io.raftkv.adapters.storage.cipher.DamagedFileException;
+import io.raftkv.adapters.storage.cipher.FileHeader;
 import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.disk.DiskInputStream;
+import io.raftkv.adapters.storage.disk.DiskOutputStream;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.GradualRemoval;
+import io.raftkv.adapters.storage.disk.Replacement;
 import io.raftkv.application.port.MalformedBytesException;
-import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.MissingKeyException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateSink;
 import io.raftkv.domain.state.StateSource;
+import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -31,12 +38,6 @@ public final class SnapshotFolder {
   private static final String TEMPORARY = ".tmp";
   private static final String BAD = ".bad";
   private static final String INDEX_MAX = String.format("%020d", Long.MAX_VALUE);
-
-  /**
-   * The number of bytes between two syncs of a new snapshot. A single sync at the end would delay
-   * the syncs of the log, on the same disk, for as long as it takes.
-   */
-  private static final int SYNC_BYTES = 512 * 1024;
 
   private final Folder folder;
   private final Readers readers;
@@ -82,19 +83,27 @@ public final class SnapshotFolder {
     return folder.describe(stored.name());
   }
 
-  /** Returns the size of the snapshot, in bytes. */
+  /** Returns the size of the snapshot on disk, in bytes. */
   public long bytes(Stored stored) throws IOException {
-    try (DiskFile file = open(stored)) {
+    try (DiskFile file = readers.open(stored.name())) {
       return file.size();
     }
   }
 
   /**
-   * Opens the snapshot for reading, for any length of time. The open file stays whole even if the
-   * snapshot is removed. Safe for any thread.
+   * Opens the snapshot for reading, for any length of time. The stream has the plain bytes, and
+   * stays whole even if the snapshot is removed. Safe for any thread.
    */
-  public DiskFile open(Stored stored) throws IOException {
-    return readers.open(stored.name());
+  public InputStream open(Stored stored) throws IOException {
+    try {
+      return read(stored.name());
+    } catch (MissingKeyException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  private InputStream read(String name) throws IOException, MissingKeyException {
+    return folder.keys().decrypt(new DiskInputStream(readers.open(name)), folder.describe(name));
   }
 
   /**
@@ -105,8 +114,8 @@ public final class SnapshotFolder {
    */
   public SnapshotHeader load(Stored stored, StateSink into)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    try (DiskFile file = open(stored)) {
-      SnapshotHeader header = SnapshotReader.load(new FileSource(file), into);
+    try (InputStream in = read(stored.name())) {
+      SnapshotHeader header = SnapshotReader.load(SnapshotReader.Source.of(in), into);
       if (header.view().appliedIndex() != stored.index()) {
         throw new MalformedSnapshotException(
             "it holds entry " + header.view().appliedIndex() + ", and its name says another", 0);
@@ -125,52 +134,15 @@ public final class SnapshotFolder {
    */
   public SnapshotHeader verify(Stored stored)
       throws IOException, MalformedSnapshotException, UnreadableBytesException {
-    try (DiskFile file = open(stored)) {
-      return SnapshotReader.verify(new FileSource(file));
-    }
-  }
-
-  /** Reads a file from the start, in large parts. */
-  public static final class FileSource implements SnapshotReader.Source {
-    private static final int PART_BYTES = 256 * 1024;
-
-    private final DiskFile file;
-    private final ByteBuffer part = ByteBuffer.allocateDirect(PART_BYTES).limit(0);
-    private long position;
-
-    /** Creates a source that begins at the file's first byte. */
-    public FileSource(DiskFile file) {
-      this.file = file;
-    }
-
-    /** Returns how many bytes of the file have been read. */
-    public long position() {
-      return position - part.remaining();
-    }
-
-    @Override
-    public void read(ByteBuffer into) throws IOException {
-      while (into.hasRemaining()) {
-        if (!part.hasRemaining()) {
-          part.clear();
-          int count = file.read(part, position);
-          position += count;
-          part.flip();
-          if (count == 0) {
-            return;
-          }
-        }
-        int count = Math.min(part.remaining(), into.remaining());
-        into.put(part.slice(part.position(), count));
-        part.position(part.position() + count);
-      }
+    try (InputStream in = read(stored.name())) {
+      return SnapshotReader.verify(SnapshotReader.Source.of(in));
     }
   }
 
   /**
    * A new snapshot.
    *
-   * @param bytes the size of the snapshot
+   * @param bytes the size of the snapshot before encryption
    */
   public record Written(Stored stored, long bytes) {}
 
@@ -210,7 +182,9 @@ public final class SnapshotFolder {
     long bytes;
     folder.delete(temporary);
     try (DiskFile file = folder.create(temporary)) {
-      bytes = SnapshotWriter.write(image, header, new FileSink(file));
+      try (OutputStream out = writing(file)) {
+        bytes = SnapshotWriter.write(image, header, SnapshotWriter.Sink.of(out));
+      }
       file.sync();
       beforeNamed.run();
     } catch (IOException e) {
@@ -243,8 +217,8 @@ public final class SnapshotFolder {
    * Stores a snapshot from elsewhere. The bytes are checked while they are written, and the file
    * gets its final name only if all are sound. The name is durable on return.
    *
-   * @throws UnreadableBytesException if a key is missing, or a later version wrote the snapshot; the unfinished file is
-   *     removed
+   * @throws UnreadableBytesException if a key is missing, or a later version wrote the snapshot;
+   *     the unfinished file is removed
    * @throws MalformedSnapshotException if it is not a whole snapshot; the unfinished file is
    *     removed
    * @throws IOException if the source or the disk fails, or the disk is full; the unfinished file
@@ -275,17 +249,18 @@ public final class SnapshotFolder {
     SnapshotHeader header;
     long bytes;
     try (DiskFile file = folder.create(temporary)) {
-      FileSink sink = new FileSink(file);
-      SnapshotWriter.Sink copy = through.apply(sink);
-      header =
-          SnapshotReader.load(
-              into -> {
-                int start = into.position();
-                from.read(into);
-                copy.write(into.duplicate().flip().position(start));
-              },
-              state);
-      bytes = sink.position;
+      try (OutputStream out = writing(file)) {
+        SnapshotWriter.Sink copy = through.apply(SnapshotWriter.Sink.of(out));
+        header =
+            SnapshotReader.load(
+                into -> {
+                  int start = into.position();
+                  from.read(into);
+                  copy.write(into.duplicate().flip().position(start));
+                },
+                state);
+      }
+      bytes = file.size();
       file.sync();
     } catch (IOException | MalformedBytesException e) {
       discard(temporary, e);
@@ -315,25 +290,48 @@ public final class SnapshotFolder {
     }
   }
 
-  private static final class FileSink implements SnapshotWriter.Sink {
-    private final DiskFile file;
-    private long position;
-    private long unsynced;
+  /** Returns a stream that fills the file, encrypted if the folder's keys say so. */
+  private OutputStream writing(DiskFile file) throws IOException {
+    return folder.keys().encrypt(DiskOutputStream.to(file));
+  }
 
-    FileSink(DiskFile file) {
-      this.file = file;
-    }
-
-    @Override
-    public void write(ByteBuffer bytes) throws IOException {
-      int count = bytes.remaining();
-      file.write(bytes, position);
-      position += count;
-      unsynced += count;
-      if (unsynced >= SYNC_BYTES) {
-        file.sync();
-        unsynced = 0;
+  /**
+   * Writes each snapshot again that lacks the current key of the folder, also those that were set
+   * aside. Nobody else may use the folder meanwhile.
+   *
+   * @return a line for each snapshot that is damaged, and stays as it is
+   */
+  public List<String> rewrite() throws IOException, MissingKeyException {
+    List<String> damaged = new ArrayList<>();
+    for (String name : folder.list()) {
+      if ((isSnapshot(name) || isSetAside(name)) && !isCurrent(name)) {
+        try (InputStream in = read(name)) {
+          Replacement.write(
+              folder,
+              name,
+              PREFIX + "rewritten" + SUFFIX + TEMPORARY,
+              file -> {
+                try (OutputStream out = writing(file)) {
+                  in.transferTo(out);
+                }
+              });
+        } catch (DamagedFileException e) {
+          if (isSnapshot(name)) {
+            damaged.add(folder.describe(name) + " is corrupt " + e.getMessage());
+          }
+        } catch (MissingKeyException e) {
+          if (isSnapshot(name)) { // the key of a damaged snapshot may be gone, and is not needed
+            throw e;
+          }
+        }
       }
+    }
+    return damaged;
+  }
+
+  private boolean isCurrent(String name) throws IOException {
+    try (var in = new BufferedInputStream(new DiskInputStream(folder.openToRead(name)))) {
+      return folder.keys().isCurrent(FileHeader.peek(in));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.storage.snapshot;
 
-import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.NoSpaceException;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Snapshot;
@@ -243,7 +242,7 @@ public final class SnapshotKeeper {
 
   private InputStream open(SnapshotFolder.Stored stored) throws IOException {
     try {
-      return new DiskInputStream(snapshots.open(stored));
+      return snapshots.open(stored);
     } catch (NoSuchFileException gone) {
       throw new FileNotFoundException(stored.name());
     }

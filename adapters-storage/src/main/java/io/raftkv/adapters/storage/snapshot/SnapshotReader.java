@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.snapshot;
 
+import io.raftkv.adapters.storage.cipher.DamagedFileException;
 import io.raftkv.adapters.storage.codec.DirectoryCodec;
 import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
@@ -16,6 +17,7 @@ import io.raftkv.domain.state.StateSink;
 import io.raftkv.domain.state.View;
 import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -39,8 +41,16 @@ public final class SnapshotReader {
   /** Supplies the bytes in order. */
   @FunctionalInterface
   public interface Source {
-    /** Fills the buffer. Leaves room in the buffer only if the source has ended. */
+    /** Fills the buffer, which has an array. Leaves room only if the source has ended. */
     void read(ByteBuffer into) throws IOException;
+
+    /** Returns a source that reads the stream. */
+    static Source of(InputStream in) {
+      return into -> {
+        int at = into.position();
+        into.position(at + in.readNBytes(into.array(), into.arrayOffset() + at, into.remaining()));
+      };
+    }
   }
 
   /** Receives the header of a snapshot before its keys. */
@@ -338,7 +348,7 @@ public final class SnapshotReader {
       throw new MalformedSnapshotException("the checksum of the whole does not match", start);
     }
     ByteBuffer more = ByteBuffer.allocate(1);
-    source.read(more);
+    fill(more);
     if (more.position() != 0) {
       throw malformed("bytes behind the end");
     }
@@ -346,11 +356,11 @@ public final class SnapshotReader {
 
   private ByteBuffer read(int length, String what) throws IOException, MalformedSnapshotException {
     ByteBuffer bytes = ByteBuffer.allocate(Math.min(length, TRUSTED_BYTES));
-    source.read(bytes);
+    fill(bytes);
     while (!bytes.hasRemaining() && bytes.capacity() < length) {
       int more = Math.min(length, 2 * bytes.capacity());
       bytes = ByteBuffer.allocate(more).put(bytes.flip());
-      source.read(bytes);
+      fill(bytes);
     }
     if (bytes.hasRemaining()) {
       throw new MalformedSnapshotException(
@@ -359,6 +369,14 @@ public final class SnapshotReader {
     offset += length;
     sha256.update(bytes.array(), 0, length);
     return bytes.flip();
+  }
+
+  private void fill(ByteBuffer into) throws IOException, MalformedSnapshotException {
+    try {
+      source.read(into);
+    } catch (DamagedFileException e) {
+      throw new MalformedSnapshotException(e.what(), e.offset());
+    }
   }
 
   private MalformedSnapshotException malformed(String what) {

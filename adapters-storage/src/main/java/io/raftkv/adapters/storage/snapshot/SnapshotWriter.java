@@ -14,6 +14,7 @@ import io.raftkv.domain.state.StateSource;
 import io.raftkv.domain.state.VersionedValue;
 import io.raftkv.domain.state.View;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -29,8 +30,16 @@ public final class SnapshotWriter {
   /** Receives the bytes in order. */
   @FunctionalInterface
   public interface Sink {
-    /** Writes the whole buffer. */
+    /** Writes the whole buffer, which has an array. */
     void write(ByteBuffer bytes) throws IOException;
+
+    /** Returns a sink that writes to the stream. */
+    static Sink of(OutputStream out) {
+      return bytes -> {
+        out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+        bytes.position(bytes.limit());
+      };
+    }
   }
 
   private SnapshotWriter(Sink sink) {

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.wal;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
@@ -9,15 +10,15 @@ import java.security.SecureRandom;
 import java.util.function.IntSupplier;
 
 /** The real environment of a log: its folders in a data folder, and threads of its own. */
-record DataFolder(Path path) implements WalEnvironment {
+record DataFolder(Path path, DataKeys keys) implements WalEnvironment {
   @Override
   public Folder log() throws IOException {
-    return NioFolder.at(path.resolve(DataFolderNames.LOG));
+    return NioFolder.at(path.resolve(DataFolderNames.LOG), keys);
   }
 
   @Override
   public Folder snapshots() throws IOException {
-    return NioFolder.at(path.resolve(DataFolderNames.SNAPSHOTS));
+    return NioFolder.at(path.resolve(DataFolderNames.SNAPSHOTS), keys);
   }
 
   @Override

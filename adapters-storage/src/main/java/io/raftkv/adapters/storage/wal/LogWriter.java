@@ -9,6 +9,7 @@ import io.raftkv.adapters.storage.segment.Segment;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.AppendReply;
+import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
@@ -89,11 +90,11 @@ final class LogWriter {
       ByteBuffer payload,
       int payloadCrc,
       CompletableFuture<AppendReply> reply) {
-    /** Encodes the batch. Its place in the log is not known yet. */
-    static Entry of(CommandBatch batch) {
-      ByteBuffer payload = ByteBuffer.allocate(BatchEncoder.size(batch));
-      BatchEncoder.encode(batch, payload);
-      payload.flip();
+    /** Encodes and encrypts the batch. Its place in the log is not known yet. */
+    static Entry of(CommandBatch batch, BatchCipher cipher) {
+      ByteBuffer encoded = ByteBuffer.allocate(BatchEncoder.size(batch));
+      BatchEncoder.encode(batch, encoded);
+      ByteBuffer payload = cipher.encrypt(encoded.flip());
       int crc = RecordFormat.crc(payload, 0, payload.remaining());
       return new Entry(batch, payload, crc, new CompletableFuture<>());
     }

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.wal;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +14,9 @@ interface WalEnvironment {
   /** Returns the folder of the snapshots, and creates the folder if it is missing. */
   Folder snapshots() throws IOException;
 
+  /** Returns the keys of both folders. */
+  DataKeys keys();
+
   /** Returns the threads that work for the log besides its own. */
   WalThreads threads();
 
@@ -20,7 +24,7 @@ interface WalEnvironment {
   IntSupplier salts();
 
   /** Returns the environment of a log in a data folder of the machine's file system. */
-  static WalEnvironment of(Path dataFolder) {
-    return new DataFolder(dataFolder);
+  static WalEnvironment of(Path dataFolder, DataKeys keys) {
+    return new DataFolder(dataFolder, keys);
   }
 }

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.wal;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.AppendReply;
@@ -55,8 +56,8 @@ public final class WriteAheadLog implements ReplicatedLog {
   }
 
   /** Creates a log in the data folder. The folder is created if need be, but only by the start. */
-  public WriteAheadLog(Path dataFolder, WalOptions options, WalObserver observer) {
-    this(WalEnvironment.of(dataFolder), options, observer);
+  public WriteAheadLog(Path dataFolder, DataKeys keys, WalOptions options, WalObserver observer) {
+    this(WalEnvironment.of(dataFolder, keys), options, observer);
   }
 
   WriteAheadLog(WalEnvironment environment, WalOptions options, WalObserver observer) {
@@ -82,7 +83,7 @@ public final class WriteAheadLog implements ReplicatedLog {
 
   @Override
   public CompletableFuture<AppendReply> append(CommandBatch batch) {
-    LogWriter.Entry entry = LogWriter.Entry.of(batch);
+    LogWriter.Entry entry = LogWriter.Entry.of(batch, environment.keys());
     Refusal refusal = offer(new Task.Append(entry));
     return refusal == null
         ? entry.reply()

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.disk;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -26,6 +27,7 @@ public final class SimulatedDisk {
   private final Map<String, SimulatedFolder> folders = new HashMap<>();
   private final TreeSet<String> locks = new TreeSet<>();
   private final TreeMap<String, Integer> shares = new TreeMap<>();
+  private DataKeys keys = DataKeys.none();
   private long operations;
   private long writtenBytes;
   private long powerFailsAt = Long.MAX_VALUE;
@@ -37,6 +39,16 @@ public final class SimulatedDisk {
   /** Creates an empty disk. The random numbers decide what a power loss leaves. */
   public SimulatedDisk(SplittableRandom random) {
     this.random = random;
+  }
+
+  /** Returns the keys of all folders. There are none until a test adds some. */
+  public DataKeys keys() {
+    return keys;
+  }
+
+  /** Replaces the keys of all folders, as a new process does. */
+  public void keys(DataKeys others) {
+    keys = others;
   }
 
   /** Returns the folder with this name. */
@@ -282,6 +294,11 @@ public final class SimulatedDisk {
       }
       shares.merge(lock, 1, Integer::sum);
       return () -> shares.computeIfPresent(lock, (_, count) -> count == 1 ? null : count - 1);
+    }
+
+    @Override
+    public DataKeys keys() {
+      return keys;
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.EarlierEntries;
@@ -52,7 +53,8 @@ final class MemberSnapshotsTest {
   @TempDir private Path folder;
   private final List<Long> oldest = Collections.synchronizedList(new ArrayList<>());
   private StateMachine machine = machine();
-  private MemberSnapshots snapshots = new MemberSnapshots(Path.of(""), 1, NO_OBSERVER);
+  private MemberSnapshots snapshots =
+      new MemberSnapshots(Path.of(""), DataKeys.none(), 1, NO_OBSERVER);
 
   private static StateMachine machine() {
     return new StateMachine(new Retention(10, 1 << 20), ChangeListener.NONE);
@@ -60,7 +62,7 @@ final class MemberSnapshotsTest {
 
   @BeforeEach
   void createSnapshots() {
-    snapshots = new MemberSnapshots(folder, 1_000, NO_OBSERVER);
+    snapshots = new MemberSnapshots(folder, DataKeys.none(), 1_000, NO_OBSERVER);
   }
 
   @AfterEach
@@ -171,7 +173,7 @@ final class MemberSnapshotsTest {
     private final MemberSnapshots snapshots;
 
     OtherNode(Path folder) throws IOException {
-      snapshots = new MemberSnapshots(folder, 1_000, NO_OBSERVER);
+      snapshots = new MemberSnapshots(folder, DataKeys.none(), 1_000, NO_OBSERVER);
       snapshots.open(ReplicatedState.of(machine()), EarlierEntries.NONE, index -> {});
     }
 
@@ -207,7 +209,7 @@ final class MemberSnapshotsTest {
   @Test
   void folderInUseOrOfAStandaloneServerIsRefused() throws IOException {
     open();
-    MemberSnapshots second = new MemberSnapshots(folder, 1_000, NO_OBSERVER);
+    MemberSnapshots second = new MemberSnapshots(folder, DataKeys.none(), 1_000, NO_OBSERVER);
     String reason =
         assertInstanceOf(
                 SnapshotStore.Opened.Refused.class,

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.adapters.storage.wal.SampleLog;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.ReplicatedState;
@@ -80,6 +81,11 @@ final class LostQuorumTest {
     }
 
     @Override
+    public List<String> rewriteLog() {
+      throw new AssertionError("no tool rewrites a log");
+    }
+
+    @Override
     public String setLogAside() throws IOException {
       if (failAside) {
         throw new IOException("no");
@@ -116,13 +122,15 @@ final class LostQuorumTest {
 
   private LostQuorum.Result.Recovered recovered(boolean dryRun) throws IOException {
     return assertInstanceOf(
-        LostQuorum.Result.Recovered.class, LostQuorum.of(data, node, dryRun, Progress.NONE));
+        LostQuorum.Result.Recovered.class,
+        LostQuorum.of(data, DataKeys.none(), node, dryRun, Progress.NONE));
   }
 
   private String refused() throws IOException {
     String reason =
         assertInstanceOf(
-                LostQuorum.Result.Refused.class, LostQuorum.of(data, node, false, Progress.NONE))
+                LostQuorum.Result.Refused.class,
+                LostQuorum.of(data, DataKeys.none(), node, false, Progress.NONE))
             .reason();
     assertEquals(List.of(), node.steps);
     return reason;
@@ -190,7 +198,8 @@ final class LostQuorumTest {
   void interruptedRecoveryCanBeRepeated() throws Exception {
     snapshot(6);
     node.failAside = true; // changes nothing before the snapshot has its name
-    assertThrows(IOException.class, () -> LostQuorum.of(data, node, false, Progress.NONE));
+    assertThrows(
+        IOException.class, () -> LostQuorum.of(data, DataKeys.none(), node, false, Progress.NONE));
     assertEquals(6, snapshots().newestFirst().getFirst().index());
     node.failAside = false;
     assertNotNull(recovered(false).kept());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.application.port.StoppedMember;
 import io.raftkv.domain.command.LogEntry;
@@ -38,6 +39,11 @@ final class MemberVerificationTest {
     }
 
     @Override
+    public List<String> rewriteLog() {
+      throw new AssertionError("no tool rewrites a log");
+    }
+
+    @Override
     public String setLogAside() {
       throw new UnsupportedOperationException();
     }
@@ -56,14 +62,16 @@ final class MemberVerificationTest {
   void createSnapshot() throws IOException {
     OfflineData.fill(data, (int) HELD, 0);
     Migration.Result.Ready ready =
-        assertInstanceOf(Migration.Result.Ready.class, Migration.of(data, Progress.NONE));
+        assertInstanceOf(
+            Migration.Result.Ready.class, Migration.of(data, DataKeys.none(), Progress.NONE));
     snapshot = Path.of(ready.snapshot());
   }
 
   private MemberVerification.Result verify(
       StoppedMember.@Nullable Identity identity, StoppedMember.Log log, @Nullable String objection)
       throws IOException {
-    return MemberVerification.of(data, new StubMember(identity, log, objection), Progress.NONE);
+    return MemberVerification.of(
+        data, DataKeys.none(), new StubMember(identity, log, objection), Progress.NONE);
   }
 
   private MemberReport report(StoppedMember.Log log, @Nullable String objection)

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.wal.WalObserver;
@@ -41,7 +42,7 @@ final class MigrationTest {
   }
 
   private Migration.Result migrate() throws IOException {
-    return Migration.of(data(), Progress.NONE);
+    return Migration.of(data(), DataKeys.none(), Progress.NONE);
   }
 
   private Migration.Result.Ready migrated() throws IOException {
@@ -70,7 +71,8 @@ final class MigrationTest {
   /** Returns the result of opening the folder as a cluster node. */
   private SnapshotStore.Opened opened() throws IOException {
     StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
-    MemberSnapshots snapshots = new MemberSnapshots(data(), 1_000, WalObserver.NONE);
+    MemberSnapshots snapshots =
+        new MemberSnapshots(data(), DataKeys.none(), 1_000, WalObserver.NONE);
     SnapshotStore.Opened opened =
         snapshots.open(ReplicatedState.of(machine), EarlierEntries.NONE, oldest -> {});
     snapshots.close();
@@ -142,9 +144,11 @@ final class MigrationTest {
     Path snapshot = Path.of(migrated().snapshot());
     Path restored = folder.resolve("restored");
     assertInstanceOf(
-        Restoration.Result.Restored.class, Restoration.of(snapshot, restored, Progress.NONE));
+        Restoration.Result.Restored.class,
+        Restoration.of(snapshot, restored, DataKeys.none(), Progress.NONE));
     Migration.Result.Ready ready =
-        assertInstanceOf(Migration.Result.Ready.class, Migration.of(restored, Progress.NONE));
+        assertInstanceOf(
+            Migration.Result.Ready.class, Migration.of(restored, DataKeys.none(), Progress.NONE));
     assertEquals(state.asRestored(), ready.state());
     assertNull(ready.logAside());
   }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.adapters.storage.wal.SampleLog;
@@ -143,7 +144,7 @@ final class RestorationTest {
         Restoration.Result.Refused refused =
             assertInstanceOf(
                 Restoration.Result.Refused.class,
-                Restoration.of(file, target, Progress.NONE),
+                Restoration.of(file, target, DataKeys.none(), Progress.NONE),
                 "at " + offset);
         assertTrue(
             refused.reason().startsWith(file + " is not a whole snapshot: at offset "),
@@ -152,11 +153,13 @@ final class RestorationTest {
       }
     }
     Files.write(file, Arrays.copyOf(snapshot, snapshot.length + 1));
-    assertInstanceOf(Restoration.Result.Refused.class, Restoration.of(file, target, Progress.NONE));
+    assertInstanceOf(
+        Restoration.Result.Refused.class,
+        Restoration.of(file, target, DataKeys.none(), Progress.NONE));
     assertFalse(Files.exists(target));
     assertThrows(
         NoSuchFileException.class,
-        () -> Restoration.of(folder.resolve("none"), target, Progress.NONE));
+        () -> Restoration.of(folder.resolve("none"), target, DataKeys.none(), Progress.NONE));
     assertFalse(Files.exists(target));
   }
 
@@ -168,7 +171,8 @@ final class RestorationTest {
     Restoration.Result.Refused refused =
         assertInstanceOf(
             Restoration.Result.Refused.class,
-            Restoration.of(new ByteArrayInputStream(bad), "there", target, Progress.NONE));
+            Restoration.of(
+                new ByteArrayInputStream(bad), "there", target, DataKeys.none(), Progress.NONE));
     assertTrue(refused.reason().startsWith("there is not a whole snapshot: at offset "));
     try (Stream<Path> files = Files.list(target.resolve("snapshots"))) {
       assertEquals(0, files.count());
@@ -176,7 +180,12 @@ final class RestorationTest {
     Restoration.Result.Restored restored =
         assertInstanceOf(
             Restoration.Result.Restored.class,
-            Restoration.of(new ByteArrayInputStream(snapshot), "there", target, Progress.NONE));
+            Restoration.of(
+                new ByteArrayInputStream(snapshot),
+                "there",
+                target,
+                DataKeys.none(),
+                Progress.NONE));
     assertEquals(snapshot.length, Files.size(Path.of(restored.file())));
     assertEquals(SampleLog.NEWER, restored.summary().index());
     assertEquals(held.hash(), restored.summary().hash());
@@ -187,6 +196,7 @@ final class RestorationTest {
                 new ByteArrayInputStream(snapshot),
                 "there",
                 folder.resolve("trial"),
+                DataKeys.none(),
                 Progress.NONE));
     assertArrayEquals(snapshot, Files.readAllBytes(Path.of(onTrial.file())), "as it was");
   }
@@ -208,7 +218,8 @@ final class RestorationTest {
       Files.createFile(path);
       Restoration.Result.Refused refused =
           assertInstanceOf(
-              Restoration.Result.Refused.class, Restoration.of(file, target, Progress.NONE));
+              Restoration.Result.Refused.class,
+              Restoration.of(file, target, DataKeys.none(), Progress.NONE));
       String first =
           occupant.startsWith("wal/") || occupant.startsWith("snap")
               ? occupant
@@ -236,11 +247,13 @@ final class RestorationTest {
     Path unfinished = target.resolve("snapshots/snapshot-adopted.rkv.tmp");
     Files.write(unfinished, Arrays.copyOf(snapshot, 100));
     assertInstanceOf(
-        Restoration.Result.Restored.class, Restoration.of(file, target, Progress.NONE));
+        Restoration.Result.Restored.class,
+        Restoration.of(file, target, DataKeys.none(), Progress.NONE));
     assertFalse(Files.exists(unfinished));
     Restoration.Result.Refused again =
         assertInstanceOf(
-            Restoration.Result.Refused.class, Restoration.of(file, target, Progress.NONE));
+            Restoration.Result.Refused.class,
+            Restoration.of(file, target, DataKeys.none(), Progress.NONE));
     assertTrue(again.reason().contains("holds a snapshot already"), again.reason());
   }
 

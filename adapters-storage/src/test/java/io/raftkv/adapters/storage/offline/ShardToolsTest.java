@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.member.FirstMembers;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.StoppedMember;
@@ -94,6 +95,11 @@ final class ShardToolsTest {
     }
 
     @Override
+    public List<String> rewriteLog() {
+      throw new AssertionError("no tool rewrites a log");
+    }
+
+    @Override
     public String setLogAside() {
       throw new AssertionError("nothing may change");
     }
@@ -118,7 +124,7 @@ final class ShardToolsTest {
   }
 
   private void add(long group, List<Command> log) throws IOException {
-    assertNull(recovery.add(group, old(), new Logged(log)));
+    assertNull(recovery.add(group, old(), DataKeys.none(), new Logged(log)));
   }
 
   private Path backup(List<Command> ofFirst, List<Command> ofShard) throws IOException {
@@ -157,7 +163,8 @@ final class ShardToolsTest {
   private Restoration.Result restore(Path file, String data, @Nullable NewCluster cluster)
       throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return ShardRestoration.of(in, "backup", folder.resolve(data), cluster, Progress.NONE);
+      return ShardRestoration.of(
+          in, "backup", folder.resolve(data), DataKeys.none(), cluster, Progress.NONE);
     }
   }
 
@@ -167,12 +174,13 @@ final class ShardToolsTest {
     assertEquals(
         List.of(
             new ShardRecovery.Gap(
-                RANGE, StoredShards.table(old(), new Logged(first)).live().getFirst())),
+                RANGE,
+                StoredShards.table(old(), DataKeys.none(), new Logged(first)).live().getFirst())),
         recovery.gaps());
     assertTrue(
         assertInstanceOf(
                 LostQuorum.Result.Refused.class,
-                LostQuorum.of(old(), new Logged(first), false, Progress.NONE))
+                LostQuorum.of(old(), DataKeys.none(), new Logged(first), false, Progress.NONE))
             .reason()
             .contains("--to-backup"));
   }
@@ -224,7 +232,7 @@ final class ShardToolsTest {
     assertTrue(load(snapshot("x/shards/1")).leases().all().getFirst().isCopy());
     assertEquals(Map.of("x", "x:1"), FirstMembers.of(folder.resolve("x/shards/1")));
     assertInstanceOf(Restoration.Result.Refused.class, restore(backup, "x", null));
-    assertTrue(StoredShards.isPartial(snapshot("x/shards/1")));
+    assertTrue(StoredShards.isPartial(snapshot("x/shards/1"), DataKeys.none()));
     assertEquals(
         new Restoration.Result.Refused(ShardRestoration.partial("backup")),
         restore(snapshot("x"), "part", null));

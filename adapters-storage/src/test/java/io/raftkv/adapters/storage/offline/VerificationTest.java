@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.wal.SampleLog;
-import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.state.View;
 import java.io.Closeable;
@@ -317,7 +317,9 @@ final class VerificationTest {
     Files.writeString(folder.resolve("a file"), "x");
     for (Path no : List.of(folder, folder.resolve("nowhere"), folder.resolve("a file"))) {
       Verification.Result.Unusable unusable =
-          assertInstanceOf(Verification.Result.Unusable.class, Verification.of(no, Progress.NONE));
+          assertInstanceOf(
+              Verification.Result.Unusable.class,
+              Verification.of(no, DataKeys.none(), Progress.NONE));
       assertTrue(unusable.reason().contains(no.toString()), unusable.reason());
       assertTrue(unusable.reason().endsWith("storage.data_dir"), unusable.reason());
     }
@@ -348,7 +350,9 @@ final class VerificationTest {
           }
         };
     FolderReport report =
-        assertInstanceOf(Verification.Result.Verified.class, Verification.of(folder, progress))
+        assertInstanceOf(
+                Verification.Result.Verified.class,
+                Verification.of(folder, DataKeys.none(), progress))
             .report();
     assertTrue(report.isSound(), report.damage().toString());
     assertTrue(read[1] >= read[0] && read[1] < read[0] + 5_000, Arrays.toString(read));
@@ -361,7 +365,9 @@ final class VerificationTest {
     Files.delete(folder.resolve("snapshots").resolve(names("snapshots", "snapshot-").getFirst()));
     Files.delete(folder.resolve("snapshots"));
     report =
-        assertInstanceOf(Verification.Result.Verified.class, Verification.of(folder, Progress.NONE))
+        assertInstanceOf(
+                Verification.Result.Verified.class,
+                Verification.of(folder, DataKeys.none(), Progress.NONE))
             .report();
     assertFalse(report.isSound());
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.CredentialDemand;
@@ -110,7 +111,8 @@ final class NewestVersionTest {
 
     SnapshotFolder.Adopted seed =
         folder.adoptSeed(
-            new SnapshotFolder.FileSource(disk.folder("snapshots").openToRead(stored.name())),
+            SnapshotReader.Source.of(
+                new DiskInputStream(disk.folder("snapshots").openToRead(stored.name()))),
             true);
     StateMachine restored = machine();
     loader = restored.loader();
@@ -161,7 +163,8 @@ final class NewestVersionTest {
     assertTrue(restarted.directory().demandsCredentials());
     SnapshotFolder.Adopted seed =
         folder.adoptSeed(
-            new SnapshotFolder.FileSource(disk.folder("snapshots").openToRead(stored.name())),
+            SnapshotReader.Source.of(
+                new DiskInputStream(disk.folder("snapshots").openToRead(stored.name()))),
             true);
     assertEquals(machine.directory().entries(), seed.directory().entries());
   }

@@ -3,7 +3,6 @@ package io.raftkv.adapters.storage.snapshot;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.GradualRemoval;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
@@ -18,6 +17,7 @@ import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +54,7 @@ final class RemovalTest {
   void openSnapshotStaysReadableAfterItsRemoval() throws IOException {
     SnapshotFolder.Written first = snapshot();
     SnapshotFolder.Written second = snapshot();
-    try (DiskInputStream reading = new DiskInputStream(snapshots.open(first.stored()))) {
+    try (InputStream reading = snapshots.open(first.stored())) {
       SnapshotFolder.Written third = snapshot();
       snapshots.keepNewest(1);
       assertEquals(List.of(third.stored()), snapshots.newestFirst());

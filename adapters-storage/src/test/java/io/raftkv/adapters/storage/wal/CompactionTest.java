@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.application.api.SnapshotReply;
@@ -53,7 +54,8 @@ final class CompactionTest {
 
   private static void write(OpenedLog log, int count, int valueBytes) {
     for (int i = 0; i < count; i++) {
-      LogWriter.Entry entry = LogWriter.Entry.of(Batches.put(3 * i + 2, valueBytes));
+      LogWriter.Entry entry =
+          LogWriter.Entry.of(Batches.put(3 * i + 2, valueBytes), DataKeys.none());
       log.add(entry);
       log.flush();
       log.snapshotEnded();
@@ -236,7 +238,8 @@ final class CompactionTest {
       puts.add(
           new Command.Put(Key.of("k" + i), Value.of("v"), Command.NO_DEADLINE, Precondition.NONE));
     }
-    log.add(LogWriter.Entry.of(new CommandBatch(1, List.of(new Command.Batch(puts)))));
+    log.add(
+        LogWriter.Entry.of(new CommandBatch(1, List.of(new Command.Batch(puts))), DataKeys.none()));
     log.flush();
     assertEquals(List.of(CraftedFolder.snapshotName(1)), snapshots());
   }
@@ -281,7 +284,7 @@ final class CompactionTest {
   }
 
   private static int payload() {
-    return LogWriter.Entry.of(Batches.put(2, 90)).payload().remaining();
+    return LogWriter.Entry.of(Batches.put(2, 90), DataKeys.none()).payload().remaining();
   }
 
   private long growUntilTheNextSnapshot(OpenedLog log) {

@@ -158,7 +158,7 @@ final class CraftedFolder {
   void assertStartsAndWrites(LogStart.Ready ready) throws IOException {
     OpenedLog log = assertReady(ready);
     long next = ready.lastIndex() + 1;
-    LogWriter.Entry entry = LogWriter.Entry.of(batch(next));
+    LogWriter.Entry entry = LogWriter.Entry.of(batch(next), disk.keys());
     log.add(entry);
     log.flush();
     assertInstanceOf(AppendReply.Applied.class, entry.reply().join());

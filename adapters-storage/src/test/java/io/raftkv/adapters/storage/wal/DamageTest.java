@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.raftkv.adapters.storage.cipher.DataKey;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.application.api.SnapshotReply;
@@ -26,14 +27,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Damages every byte of every file of a small data folder in several ways. A start must then either
  * restore all acknowledged entries, or refuse without changing anything and name the file and the
- * offset. Covers the table in docs/storage.md.
+ * offset. The folder is plain, then encrypted. Covers the table in docs/storage.md.
  */
+@ParameterizedClass(name = "encrypted: {0}")
+@ValueSource(booleans = {false, true})
 final class DamageTest {
   private static final WalOptions OPTIONS =
       new WalOptions(WalOptions.MIN_SEGMENT_BYTES, true, 1_000_000, true, 2);
@@ -67,7 +72,10 @@ final class DamageTest {
     }
   }
 
-  DamageTest() {
+  DamageTest(boolean encrypted) {
+    if (encrypted) {
+      disk.keys().use(DataKey.random());
+    }
     hashes.add(model.view().hash());
   }
 
@@ -85,7 +93,7 @@ final class DamageTest {
 
   private void write(OpenedLog log, int flushes, int valueBytes) {
     for (int i = 0; i < flushes; i++) {
-      LogWriter.Entry entry = LogWriter.Entry.of(Batches.put(number++, valueBytes));
+      LogWriter.Entry entry = LogWriter.Entry.of(Batches.put(number++, valueBytes), disk.keys());
       log.add(entry);
       log.flush();
       assertTrue(entry.reply().isDone());
@@ -197,7 +205,7 @@ final class DamageTest {
   /** Checks that the log takes a write, and that the next start finds it. */
   private void assertTakesWrites(OpenedLog log, StateMachine machine, String what)
       throws IOException {
-    LogWriter.Entry entry = LogWriter.Entry.of(Batches.put(12_345, 700));
+    LogWriter.Entry entry = LogWriter.Entry.of(Batches.put(12_345, 700), disk.keys());
     log.add(entry);
     log.flush();
     log.close();

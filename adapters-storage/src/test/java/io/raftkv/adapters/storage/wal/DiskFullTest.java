@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.SnapshotReply;
@@ -43,7 +44,7 @@ final class DiskFullTest {
   }
 
   private AppendReply append(int valueBytes) {
-    LogWriter.Entry entry = LogWriter.Entry.of(Batches.put(number++, valueBytes));
+    LogWriter.Entry entry = LogWriter.Entry.of(Batches.put(number++, valueBytes), DataKeys.none());
     log.add(entry);
     log.flush();
     return entry.reply().join();

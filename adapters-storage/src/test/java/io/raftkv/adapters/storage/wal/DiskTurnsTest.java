@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.application.port.AppendReply;
@@ -90,6 +91,11 @@ final class DiskTurnsTest {
     @Override
     public Folder snapshots() {
       return disk.folder("snapshots");
+    }
+
+    @Override
+    public DataKeys keys() {
+      return DataKeys.none();
     }
 
     @Override

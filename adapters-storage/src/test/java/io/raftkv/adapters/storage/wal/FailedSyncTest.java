@@ -3,6 +3,7 @@ package io.raftkv.adapters.storage.wal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.AppendReply;
@@ -29,8 +30,8 @@ final class FailedSyncTest {
   @Test
   void laterWritesAreRefusedAndTheLogStaysReadable() throws IOException {
     OpenedLog log = assertInstanceOf(OpenedLog.Result.Opened.class, open(Batches.machine())).log();
-    LogWriter.Entry first = LogWriter.Entry.of(Batches.put(1, 200_000));
-    LogWriter.Entry second = LogWriter.Entry.of(Batches.put(2, 200_000));
+    LogWriter.Entry first = LogWriter.Entry.of(Batches.put(1, 200_000), DataKeys.none());
+    LogWriter.Entry second = LogWriter.Entry.of(Batches.put(2, 200_000), DataKeys.none());
     log.add(first);
     disk.failSyncAfter(0);
     log.add(second); // does not fit into the buffer, so the first entry is written
@@ -67,7 +68,7 @@ final class FailedSyncTest {
   }
 
   private static LogWriter.Entry append(OpenedLog log, CommandBatch batch) {
-    LogWriter.Entry entry = LogWriter.Entry.of(batch);
+    LogWriter.Entry entry = LogWriter.Entry.of(batch, DataKeys.none());
     log.add(entry);
     log.flush();
     return entry;

@@ -3,6 +3,7 @@ package io.raftkv.adapters.storage.wal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.SegmentFile;
@@ -12,9 +13,8 @@ import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.application.port.LogStart;
-import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.ApiKey;
 import io.raftkv.domain.access.KeyDigest;
@@ -189,7 +189,7 @@ final class GoldenBytesTest {
   }
 
   private static void write(OpenedLog log, CommandBatch batch) {
-    log.add(LogWriter.Entry.of(batch));
+    log.add(LogWriter.Entry.of(batch, DataKeys.none()));
     log.flush();
   }
 

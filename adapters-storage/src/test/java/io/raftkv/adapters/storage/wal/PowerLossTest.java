@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.raftkv.adapters.storage.cipher.DataKey;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Snapshot;
@@ -24,6 +25,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs random histories of appends, snapshots, restarts, full disks, failed syncs and power losses
@@ -36,6 +39,8 @@ import org.junit.jupiter.api.Test;
  * <p>To repeat a history, use {@code -Draftkv.seed=N}. To run more, use {@code
  * -Draftkv.histories=N}.
  */
+@ParameterizedClass(name = "encrypted: {0}")
+@ValueSource(booleans = {false, true})
 final class PowerLossTest {
   private static final int HISTORIES = Integer.getInteger("raftkv.histories", 2_000);
   private static final int UNSYNCED_HISTORIES = Integer.getInteger("raftkv.histories", 500);
@@ -44,6 +49,12 @@ final class PowerLossTest {
 
   private static final int LIVES = 4;
   private static final int STEPS = 25;
+
+  private final boolean encrypted;
+
+  PowerLossTest(boolean encrypted) {
+    this.encrypted = encrypted;
+  }
 
   @Test
   void acknowledgedWritesSurviveAllFaults() {
@@ -55,13 +66,13 @@ final class PowerLossTest {
     run(UNSYNCED_HISTORIES, false);
   }
 
-  private static void run(int histories, boolean syncOnWrite) {
+  private void run(int histories, boolean syncOnWrite) {
     Long only = Long.getLong("raftkv.seed");
     long first = only == null ? System.nanoTime() : only;
     int losses = 0;
     for (int i = 0; i < (only == null ? histories : 1); i++) {
       long seed = first + i;
-      History history = new History(seed, syncOnWrite);
+      History history = new History(seed, syncOnWrite, encrypted);
       try {
         history.run();
       } catch (IOException | RuntimeException | AssertionError e) {
@@ -79,6 +90,7 @@ final class PowerLossTest {
     private final SplittableRandom random;
     private final SimulatedDisk disk;
     private final WalOptions options;
+    private final boolean encrypted;
     private final List<CommandBatch> acknowledged = new ArrayList<>();
     private final List<CommandBatch> inDoubt = new ArrayList<>();
 
@@ -93,7 +105,8 @@ final class PowerLossTest {
     private @Nullable OpenedLog log;
     private int number;
 
-    History(long seed, boolean syncOnWrite) {
+    History(long seed, boolean syncOnWrite, boolean encrypted) {
+      this.encrypted = encrypted;
       random = new SplittableRandom(seed);
       disk = new SimulatedDisk(random.split());
       options =
@@ -107,6 +120,9 @@ final class PowerLossTest {
 
     void run() throws IOException {
       for (int life = 0; life < LIVES; life++) {
+        if (encrypted) {
+          disk.keys().use(DataKey.random()); // as after a rotation
+        }
         if (!start(true)) {
           continue; // the power failed during the start
         }
@@ -227,7 +243,7 @@ final class PowerLossTest {
       List<LogWriter.Entry> entries = new ArrayList<>();
       for (int i = random.nextInt(1, 5); i > 0; i--) {
         int bytes = random.nextInt(10) == 0 ? random.nextInt(9_000) : random.nextInt(700);
-        entries.add(LogWriter.Entry.of(batch(bytes)));
+        entries.add(LogWriter.Entry.of(batch(bytes), disk.keys()));
       }
       entries.forEach(open()::add);
       open().flush();

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.recovery.RecoveryTarget;
 import io.raftkv.adapters.storage.segment.DurableMark;
@@ -14,19 +13,15 @@ import io.raftkv.adapters.storage.segment.SegmentBytes;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.application.port.LogStart;
-import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -324,7 +319,7 @@ final class RecoveryRowsTest {
     OpenedLog.Result.Opened opened =
         assertInstanceOf(
             OpenedLog.Result.Opened.class,
-            CraftedFolder.open(new Unreadable(folder, newest, badDisk()), Batches.machine()));
+            CraftedFolder.open(new UnreadablePlace(folder, newest, badDisk()), Batches.machine()));
     assertEquals(new LogStart.Ready(4, 1, 3, 0), opened.ready());
     assertEquals(
         Set.of(CraftedFolder.snapshotName(1), newest + ".bad"),
@@ -339,7 +334,9 @@ final class RecoveryRowsTest {
     IOException thrown =
         assertThrows(
             IOException.class,
-            () -> CraftedFolder.open(new Unreadable(folder, name, badDisk()), Batches.machine()));
+            () ->
+                CraftedFolder.open(
+                    new UnreadablePlace(folder, name, badDisk()), Batches.machine()));
     assertTrue(thrown.toString().contains("Input/output error"), thrown::toString);
     folder.assertStartsAndWrites(new LogStart.Ready(4, 2, 2, 0)); // the folder is unlocked
   }
@@ -348,52 +345,12 @@ final class RecoveryRowsTest {
   void row33FailsWithoutThePermissionToReadASnapshot() throws IOException {
     folder.segment(1, CraftedFolder.entries(1, 4).bytes()).snapshot(1).snapshot(2).mark(4);
     String newest = CraftedFolder.snapshotName(2);
-    Unreadable denied = new Unreadable(folder, newest, new AccessDeniedException(newest));
+    UnreadablePlace denied = new UnreadablePlace(folder, newest, new AccessDeniedException(newest));
     assertThrows(AccessDeniedException.class, () -> CraftedFolder.open(denied, Batches.machine()));
     folder.assertStartsAndWrites(new LogStart.Ready(4, 2, 2, 0)); // the snapshot has its name
   }
 
   private static IOException badDisk() {
     return new IOException("Input/output error");
-  }
-
-  private record Unreadable(CraftedFolder folder, String name, IOException fault)
-      implements WalEnvironment {
-    @Override
-    public Folder log() {
-      return unreadable(folder.disk.folder("wal"));
-    }
-
-    @Override
-    public Folder snapshots() {
-      return unreadable(folder.disk.folder("snapshots"));
-    }
-
-    @Override
-    public IntSupplier salts() {
-      return () -> SimulatedPlace.SALT;
-    }
-
-    @Override
-    public WalThreads threads() {
-      return WalThreads.sameThread();
-    }
-
-    private Folder unreadable(Folder good) {
-      return (Folder)
-          Proxy.newProxyInstance(
-              Folder.class.getClassLoader(),
-              new Class<?>[] {Folder.class},
-              (_, method, arguments) -> {
-                if (method.getName().equals("openToRead") && name.equals(arguments[0])) {
-                  throw fault;
-                }
-                try {
-                  return method.invoke(good, arguments);
-                } catch (InvocationTargetException e) {
-                  throw e.getCause();
-                }
-              });
-    }
   }
 }

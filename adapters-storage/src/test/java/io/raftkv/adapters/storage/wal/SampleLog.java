@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.wal;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.ReplicatedState;
@@ -82,7 +83,7 @@ public final class SampleLog {
 
   private static void write(OpenedLog log, int from, int to) {
     for (int number = from; number < to; number++) {
-      LogWriter.Entry entry = LogWriter.Entry.of(batch(number + 1L));
+      LogWriter.Entry entry = LogWriter.Entry.of(batch(number + 1L), DataKeys.none());
       log.add(entry);
       log.flush();
     }

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.wal;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import java.util.function.IntSupplier;
@@ -16,6 +17,11 @@ record SimulatedPlace(SimulatedDisk disk) implements WalEnvironment {
   @Override
   public Folder snapshots() {
     return disk.folder("snapshots");
+  }
+
+  @Override
+  public DataKeys keys() {
+    return disk.keys();
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.application.api.Refusal;
@@ -71,6 +72,11 @@ final class StalledLogTest {
     }
 
     @Override
+    public DataKeys keys() {
+      return DataKeys.none();
+    }
+
+    @Override
     public IntSupplier salts() {
       return () -> SimulatedPlace.SALT;
     }
@@ -82,7 +88,7 @@ final class StalledLogTest {
   }
 
   private AppendReply append() {
-    LogWriter.Entry entry = LogWriter.Entry.of(Batches.put(number++, 500));
+    LogWriter.Entry entry = LogWriter.Entry.of(Batches.put(number++, 500), DataKeys.none());
     log.add(entry);
     log.flush();
     return entry.reply().join();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.adapters.storage.segment.RecordFormat;
 import io.raftkv.application.port.AppendReply;
@@ -46,7 +47,8 @@ final class TornTailTest {
                 1,
                 List.of(
                     new Command.Put(
-                        Key.of("k"), Value.wrap(value), Command.NO_DEADLINE, Precondition.NONE))));
+                        Key.of("k"), Value.wrap(value), Command.NO_DEADLINE, Precondition.NONE))),
+            DataKeys.none());
     log.add(entry);
     log.flush();
     return entry.reply().join();

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.wal;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.port.ReplicatedLog;
 import io.raftkv.testkit.ReplicatedLogContract;
 import java.nio.file.Path;
@@ -11,6 +12,6 @@ final class WriteAheadLogContractTest extends ReplicatedLogContract {
   @Override
   protected ReplicatedLog open() {
     return new WriteAheadLog(
-        folder, new WalOptions(16_384, true, 1_000, true, 10), WalObserver.NONE);
+        folder, DataKeys.none(), new WalOptions(16_384, true, 1_000, true, 10), WalObserver.NONE);
   }
 }

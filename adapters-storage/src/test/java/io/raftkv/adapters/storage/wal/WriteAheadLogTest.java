@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
@@ -47,7 +48,7 @@ final class WriteAheadLogTest {
   private StateMachine machine = Batches.machine();
 
   private WriteAheadLog log() {
-    return new WriteAheadLog(folder, SMALL, WalObserver.NONE);
+    return new WriteAheadLog(folder, DataKeys.none(), SMALL, WalObserver.NONE);
   }
 
   private LogStart start(WriteAheadLog log) throws IOException {
@@ -254,6 +255,11 @@ final class WriteAheadLogTest {
     }
 
     @Override
+    public DataKeys keys() {
+      return place.keys();
+    }
+
+    @Override
     public IntSupplier salts() {
       return place.salts();
     }
@@ -266,6 +272,7 @@ final class WriteAheadLogTest {
     WriteAheadLog log =
         new WriteAheadLog(
             folder,
+            DataKeys.none(),
             often,
             new WalObserver() {
               @Override

@@ -39,6 +39,7 @@ public final class ConfigSource {
       AuthRules.check(configuration);
       TlsRules.check(configuration);
       BackupRules.check(configuration);
+      EncryptionSettings.check(configuration);
       return parsed.print()
           ? new ConfigOutcome.Print(configuration.print())
           : new ConfigOutcome.Run(configuration);

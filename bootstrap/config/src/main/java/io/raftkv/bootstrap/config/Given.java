@@ -16,9 +16,12 @@ record Given(Setting<?> setting, String name, String text, String origin) {
       return new Configuration.Assigned(text, setting.read(text), origin);
     } catch (SettingType.BadValueException e) {
       // Not even a bad value of a secret is shown. A secret key of age may stand where a public one
-      // belongs.
+      // belongs, and a master key where its source belongs.
       boolean hidden =
-          setting.isSecret() || text.contains("SECRET") || text.contains("PRIVATE KEY");
+          setting.isSecret()
+              || setting.equals(EncryptionSettings.KEY)
+              || text.contains("SECRET")
+              || text.contains("PRIVATE KEY");
       String given = hidden ? "" : ", not \"" + onOneLine(shortened(text)) + "\"";
       throw new ConfigFault(origin + ": " + name + " must be " + e.getMessage() + given);
     }

@@ -32,6 +32,7 @@ final class SettingTable {
           "shards",
           "auth",
           "tls",
+          "encryption",
           "observability",
           "performance",
           "backup");

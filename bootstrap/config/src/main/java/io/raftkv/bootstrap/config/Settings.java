@@ -389,6 +389,11 @@ public final class Settings {
   /** Returns all settings, those of other classes too, in the order of the help. */
   public static List<Setting<?>> all() {
     return SettingTable.merged(
-        TABLE, ShardSettings.TABLE, WalSettings.TABLE, CacheSettings.TABLE, BackupSettings.TABLE);
+        TABLE,
+        ShardSettings.TABLE,
+        WalSettings.TABLE,
+        CacheSettings.TABLE,
+        EncryptionSettings.TABLE,
+        BackupSettings.TABLE);
   }
 }

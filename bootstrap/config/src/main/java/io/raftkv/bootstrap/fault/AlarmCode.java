@@ -26,6 +26,8 @@ public enum AlarmCode {
   CERTIFICATE_EXPIRING("the certificate expires soon", null),
   /** No client accepts the node's certificate. */
   CERTIFICATE_EXPIRED("the certificate has expired", null),
+  /** The node could not start again, because its master key cannot be used. */
+  MASTER_KEY_UNUSABLE("the master key cannot be used", "the master key can be used again"),
   /** A port refuses clients. */
   CONNECTIONS_FULL("a port has no free connections", null);
 

@@ -5,6 +5,7 @@ import io.raftkv.application.backup.ArchiveName;
 import io.raftkv.application.port.BackupPlace;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.EncryptionSettings;
 import io.raftkv.bootstrap.fault.IoReason;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,6 +52,7 @@ final class BackupCheck implements Check {
               IoReason.advice(e, "name a place that exists")));
     }
     if (address instanceof PlaceAddress.Bucket
+        && !EncryptionSettings.isEnabled(settings)
         && settings.value(BackupSettings.RECIPIENTS).keys().isEmpty()) {
       findings.add(
           Finding.warn(

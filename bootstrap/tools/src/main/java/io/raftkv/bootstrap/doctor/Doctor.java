@@ -38,6 +38,7 @@ public final class Doctor {
     if (configuration.value(Settings.RAFT_ENABLED)) {
       checks.add(new PeersCheck(configuration, neighbours));
     }
+    checks.add(new EncryptionCheck(configuration, environment));
     configuration
         .value(BackupSettings.TO)
         .ifPresent(place -> checks.add(new BackupCheck(configuration, place)));

@@ -3,9 +3,14 @@ package io.raftkv.bootstrap.tools;
 import io.raftkv.adapters.backup.AgeIdentities;
 import io.raftkv.adapters.backup.PlaceAddress;
 import io.raftkv.adapters.backup.S3Access;
+import io.raftkv.adapters.storage.cipher.DamagedFileException;
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.cipher.FileHeader;
 import io.raftkv.application.backup.ArchiveName;
+import io.raftkv.application.port.BackupFormat.Encryption;
 import io.raftkv.application.port.BackupPlace;
 import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.MissingKeyException;
 import java.io.BufferedInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -20,6 +25,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options by which several tools find and open backups. */
@@ -58,6 +64,13 @@ final class ArchiveOptions {
       paramLabel = "ID",
       description = "the store whose backups to use, such as 0a1b2c3d, if there are several stores")
   private String store = "";
+
+  @Mixin private KeyOptions key = new KeyOptions();
+
+  /** Returns the option for the master key. */
+  KeyOptions key() {
+    return key;
+  }
 
   /**
    * An open backup.
@@ -104,7 +117,7 @@ final class ArchiveOptions {
     if (from.startsWith(PlaceAddress.S3)) {
       int slash = from.lastIndexOf('/');
       String name = from.substring(slash + 1);
-      return name.endsWith(".rkv") || name.endsWith(".age")
+      return Encryption.ofName(name).isPresent() || name.endsWith(".age")
           ? of(place(from.substring(0, slash)), name)
           : newest(place(from));
     }
@@ -201,6 +214,16 @@ final class ArchiveOptions {
   private Archive readable(String name, InputStream in, long bytes, Optional<Path> file)
       throws IOException {
     BufferedInputStream contents = new BufferedInputStream(in, 1 << 16);
+    if (FileHeader.peek(contents) != null) {
+      DataKeys keys = file.isPresent() ? key.ofFile(file.get()) : new DataKeys(key.masters());
+      try {
+        return new Archive(name, keys.decrypt(contents, name), bytes, Optional.empty());
+      } catch (MissingKeyException e) {
+        throw new ToolFault(ToolFault.FAILED, String.valueOf(e.getMessage()));
+      } catch (DamagedFileException e) {
+        throw new ToolFault(ToolFault.FAILED, name + " is corrupt " + e.getMessage());
+      }
+    }
     contents.mark(AgeIdentities.MARK_BYTES);
     byte[] beginning = contents.readNBytes(AgeIdentities.MARK_BYTES);
     contents.reset();

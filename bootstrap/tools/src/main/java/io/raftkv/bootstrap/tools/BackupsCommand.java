@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.application.backup.ArchiveName;
+import io.raftkv.application.port.BackupFormat.Encryption;
 import io.raftkv.application.port.BackupPlace;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -48,14 +49,14 @@ final class BackupsCommand implements Callable<Integer> {
     this.tools = tools;
   }
 
-  /**
-   * Returns the command. Its help leaves out the secret key, which it accepts but does not need.
-   */
+  /** Returns the command. Its help leaves out the keys, which it accepts but does not need. */
   static CommandLine line(Tools tools) {
     CommandLine line = new CommandLine(new BackupsCommand(tools));
     CommandSpec spec = line.getCommandSpec();
-    OptionSpec identity = spec.findOption("--identity");
-    spec.remove(identity).addOption(OptionSpec.builder(identity).hidden(true).build());
+    for (String name : List.of("--identity", KeyOptions.NAME)) {
+      OptionSpec key = spec.findOption(name);
+      spec.remove(key).addOption(OptionSpec.builder(key).hidden(true).build());
+    }
     return line;
   }
 
@@ -83,7 +84,7 @@ final class BackupsCommand implements Callable<Integer> {
               + row.name().revision()
               + ", "
               + ReportText.count(row.bytes(), "byte")
-              + (row.name().encrypted() ? ", encrypted" : "")
+              + (row.name().encryption() == Encryption.NONE ? "" : ", encrypted")
               + (row.name().hasQuorum()
                   ? ""
                   : ", without a quorum: the newest writes may be missing"));

@@ -1,5 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.keyring.StoredKeys;
 import io.raftkv.adapters.storage.offline.Restoration;
 import io.raftkv.adapters.storage.offline.ShardRestoration;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
@@ -96,12 +98,16 @@ final class DrillCommand implements Callable<Integer> {
         progress.expect(archive.bytes());
       }
       BufferedInputStream contents = new BufferedInputStream(archive.contents());
+      DataKeys keys = StoredKeys.create(folder, archives.key().masters());
       ShardRestoration.Trial trial =
-          (restored, expected) -> serve(archive.name(), restored, expected);
+          (restored, expected) -> {
+            StoredKeys.copy(folder, restored);
+            serve(archive.name(), restored, expected);
+          };
       Restoration.Result result =
           ShardRestoration.isFor(contents)
-              ? ShardRestoration.onTrial(contents, name, folder, trial, progress)
-              : Restoration.onTrial(contents, name, data, progress);
+              ? ShardRestoration.onTrial(contents, name, folder, keys, trial, progress)
+              : Restoration.onTrial(contents, name, data, keys, progress);
       summary =
           switch (result) {
             case Restoration.Result.Restored restored -> {
@@ -135,7 +141,7 @@ final class DrillCommand implements Callable<Integer> {
   private void serve(String name, Path data, SnapshotSummary summary) throws IOException {
     long began = System.nanoTime();
     DrilledServer.Seen seen;
-    try (DrilledServer server = DrilledServer.start(data, tools.servers())) {
+    try (DrilledServer server = DrilledServer.start(data, archives.key().text(), tools.servers())) {
       seen = server.read();
     }
     DrilledServer.Seen expected =

@@ -46,10 +46,11 @@ final class DrilledServer implements AutoCloseable {
     }
   }
 
-  /** Starts a server with the restored data. */
-  static DrilledServer start(Path data, LocalServer.Source servers) {
+  /** Starts a server with the restored data, and with this {@code encryption.key}. */
+  static DrilledServer start(Path data, String masterKey, LocalServer.Source servers) {
     String[] flags = {
       "--storage.data-dir=" + data,
+      "--encryption.key=" + masterKey,
       "--server.http-addr=127.0.0.1:0",
       "--server.enable-grpc=false",
       "--observability.log-level=error"

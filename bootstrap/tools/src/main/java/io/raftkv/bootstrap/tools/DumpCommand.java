@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tools;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.offline.Dump;
 import io.raftkv.adapters.storage.offline.DumpSink;
 import io.raftkv.adapters.storage.offline.Progress;
@@ -7,10 +8,12 @@ import io.raftkv.adapters.storage.offline.StoredShards;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command that prints the records of the log, or the keys of a snapshot. */
@@ -59,6 +62,8 @@ final class DumpCommand implements Callable<Integer> {
   @Option(names = "--json", description = "print one JSON object for each line")
   private boolean json;
 
+  @Mixin private KeyOptions key = new KeyOptions();
+
   DumpCommand(Tools tools) {
     this.tools = tools;
   }
@@ -87,15 +92,16 @@ final class DumpCommand implements Callable<Integer> {
           ToolFault.USAGE,
           "--from-index must be at least 0, and --limit at least 1; see raftkv dump --help");
     }
+    Path file = place.file;
+    DataKeys keys = file == null ? key.ofFolder(dataDir()).keys() : key.ofFile(file);
     Dump.Result result;
     try (TerminalProgress progress = tools.progressBesideOutput("Dumping")) {
-      result = dump(new Dump.Range(fromIndex, limit), tools.out(), progress);
+      result = dump(new Dump.Range(fromIndex, limit), keys, tools.out(), progress);
       tools.flush();
     }
     return switch (result) {
       case Dump.Result.Whole _ -> {
-        Path file = place.file;
-        if (file != null && StoredShards.isPartial(file)) {
+        if (file != null && StoredShards.isPartial(file, keys)) {
           tools.say(
               "raftkv dump",
               file
@@ -103,10 +109,10 @@ final class DumpCommand implements Callable<Integer> {
         }
         yield 0;
       }
-      case Dump.Result.Torn(String file, long offset, long bytes) -> {
+      case Dump.Result.Torn(String segment, long offset, long bytes) -> {
         tools.say(
             "raftkv dump",
-            file
+            segment
                 + " has a torn tail at offset "
                 + offset
                 + ": "
@@ -121,16 +127,16 @@ final class DumpCommand implements Callable<Integer> {
     };
   }
 
-  private Dump.Result dump(Dump.Range range, Writer out, Progress progress) throws IOException {
+  private Dump.Result dump(Dump.Range range, DataKeys keys, Writer out, Progress progress)
+      throws IOException {
     DumpSink sink = json ? new JsonRecords(out, values) : new TextRecords(out, values);
     Path file = place.file;
-    Path dataDir = place.dataDir;
-    if (file != null) {
-      return Dump.ofFile(file, range, sink, progress);
-    }
-    if (dataDir != null) {
-      return Dump.ofFolder(dataDir, range, sink, progress);
-    }
-    throw new IllegalStateException("picocli requires one of the two options");
+    return file == null
+        ? Dump.ofFolder(dataDir(), keys, range, sink, progress)
+        : Dump.ofFile(file, keys, range, sink, progress);
+  }
+
+  private Path dataDir() {
+    return Objects.requireNonNull(place.dataDir, "picocli requires one of the two options");
   }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The command that prepares a standalone server's data folder for the first node of a cluster. */
@@ -37,6 +38,8 @@ final class MigrateCommand implements Callable<Integer> {
       description = "the data folder of the stopped server (its storage.data_dir)")
   private Path dataDir = Path.of("");
 
+  @Mixin private KeyOptions key = new KeyOptions();
+
   MigrateCommand(Tools tools) {
     this.tools = tools;
   }
@@ -45,7 +48,7 @@ final class MigrateCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Migration.Result result;
     try (TerminalProgress progress = tools.progress("Migrating")) {
-      result = Migration.of(dataDir, progress);
+      result = Migration.of(dataDir, key.ofFolder(dataDir).keys(), progress);
     } catch (IOException e) {
       throw new ToolFault(
           ToolFault.FAILED,

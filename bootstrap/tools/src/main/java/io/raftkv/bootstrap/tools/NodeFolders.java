@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tools;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.port.StoppedMember;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,16 +16,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param shard the id of the shard; 0 for the first group
  * @param raft the folder of the Raft log; null for the server's default
+ * @param keys the keys of the node's files
  */
-record NodeFolders(long shard, Path data, @Nullable Path raft) {
+record NodeFolders(long shard, Path data, @Nullable Path raft, DataKeys keys) {
   private static final String SHARDS = "shards";
 
-  /** Returns the folders of all shards, in the order of their numbers. */
-  static List<NodeFolders> ofShards(Path dataDir, @Nullable Path raftDir) throws IOException {
-    Path shards = dataDir.resolve(SHARDS);
+  /** Returns the folders of all shards beside this first group, in the order of their numbers. */
+  List<NodeFolders> shards() throws IOException {
+    Path shards = data.resolve(SHARDS);
     List<NodeFolders> found = new ArrayList<>();
     if (Files.isDirectory(shards)) {
-      Path raft = raftDir == null ? dataDir.resolve("raft") : raftDir;
+      Path logs = raft == null ? data.resolve("raft") : raft;
       try (Stream<Path> folders = Files.list(shards)) {
         folders
             .map(folder -> String.valueOf(folder.getFileName()))
@@ -36,14 +38,15 @@ record NodeFolders(long shard, Path data, @Nullable Path raft) {
                         new NodeFolders(
                             Long.parseLong(id),
                             shards.resolve(id),
-                            raft.resolve(SHARDS).resolve(id))));
+                            logs.resolve(SHARDS).resolve(id),
+                            keys)));
       }
     }
     return found;
   }
 
   StoppedMember member() {
-    return StoppedNodes.of(data, raft);
+    return StoppedNodes.of(data, raft, keys);
   }
 
   /** Returns the lines, indented below the name of the shard. */

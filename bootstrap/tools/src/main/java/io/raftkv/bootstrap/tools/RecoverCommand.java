@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -77,6 +78,8 @@ final class RecoverCommand implements Callable<Integer> {
   @Option(names = "--dry-run", description = "show what would be recovered, and change nothing")
   private boolean dryRun;
 
+  @Mixin private KeyOptions key = new KeyOptions();
+
   RecoverCommand(Tools tools) {
     this.tools = tools;
   }
@@ -109,8 +112,10 @@ final class RecoverCommand implements Callable<Integer> {
     return new ToolFault(ToolFault.USAGE, what + "; see raftkv recover --help");
   }
 
-  private NodeFolders node(int index) {
-    return new NodeFolders(0, dataDirs.get(index), raftDirs.isEmpty() ? null : raftDirs.get(index));
+  private NodeFolders node(int index) throws IOException {
+    Path data = dataDirs.get(index);
+    return new NodeFolders(
+        0, data, raftDirs.isEmpty() ? null : raftDirs.get(index), key.ofFolder(data).keys());
   }
 
   private void toBackup(Path file) throws IOException {
@@ -121,9 +126,9 @@ final class RecoverCommand implements Callable<Integer> {
     for (int i = 0; i < dataDirs.size(); i++) {
       NodeFolders node = node(i);
       List<NodeFolders> groups = new ArrayList<>(List.of(node));
-      groups.addAll(NodeFolders.ofShards(node.data(), node.raft()));
+      groups.addAll(node.shards());
       for (NodeFolders group : groups) {
-        String objection = recovery.add(group.shard(), group.data(), group.member());
+        String objection = recovery.add(group.shard(), group.data(), group.keys(), group.member());
         if (objection != null) {
           throw new ToolFault(ToolFault.FAILED, objection);
         }
@@ -160,7 +165,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   private LostQuorum.Result.Recovered recover(NodeFolders group) {
     try (TerminalProgress progress = tools.progress("Recovering")) {
-      return switch (LostQuorum.of(group.data(), group.member(), dryRun, progress)) {
+      return switch (LostQuorum.of(group.data(), group.keys(), group.member(), dryRun, progress)) {
         case LostQuorum.Result.Refused(String reason) ->
             throw new ToolFault(ToolFault.FAILED, reason);
         case LostQuorum.Result.Recovered recovered -> recovered;

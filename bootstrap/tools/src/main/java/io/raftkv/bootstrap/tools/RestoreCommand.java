@@ -1,5 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.keyring.StoredKeys;
 import io.raftkv.adapters.storage.offline.IoFault;
 import io.raftkv.adapters.storage.offline.NewCluster;
 import io.raftkv.adapters.storage.offline.Restoration;
@@ -61,6 +63,21 @@ final class RestoreCommand implements Callable<Integer> {
       description = "verify the backup, show what it holds, and write nothing")
   private boolean dryRun;
 
+  @Option(
+      names = "--encryption.enabled",
+      paramLabel = "auto|true|false",
+      defaultValue = "${env:RAFTKV_ENCRYPTION__ENABLED:-auto}",
+      description =
+          "whether the new folder is encrypted; auto: if a master key is given. Default: the value"
+              + " of RAFTKV_ENCRYPTION__ENABLED, or auto")
+  private Encrypting encrypting = Encrypting.AUTO;
+
+  private enum Encrypting {
+    AUTO,
+    TRUE,
+    FALSE
+  }
+
   @Mixin private ClusterOptions nodes = new ClusterOptions();
 
   @Mixin private ArchiveOptions archives = new ArchiveOptions();
@@ -77,6 +94,9 @@ final class RestoreCommand implements Callable<Integer> {
           ToolFault.USAGE,
           "--data-dir is missing: the folder to create; see raftkv restore --help");
     }
+    if (encrypting == Encrypting.TRUE && archives.key().masters() == null) {
+      throw new ToolFault(ToolFault.USAGE, "there is no master key: give " + KeyOptions.NAME);
+    }
     NewCluster cluster = nodes.cluster();
     String objection = folder == null ? null : Restoration.objection(folder);
     if (objection != null) {
@@ -86,7 +106,13 @@ final class RestoreCommand implements Callable<Integer> {
       if (folder == null || dryRun) {
         tell(archive);
       } else {
-        restore(archive, folder, cluster);
+        DataKeys keys =
+            StoredKeys.create(
+                folder, encrypting == Encrypting.FALSE ? null : archives.key().masters());
+        restore(archive, folder, keys, cluster);
+        if (keys.encrypts()) {
+          tools.print(List.of("The folder is encrypted: the server needs the same encryption.key"));
+        }
       }
     } catch (IOException e) {
       if (dryRun) {
@@ -131,22 +157,22 @@ final class RestoreCommand implements Callable<Integer> {
     tools.print(List.of("Nothing was written"));
   }
 
-  private void restore(Archive archive, Path folder, @Nullable NewCluster cluster)
+  private void restore(Archive archive, Path folder, DataKeys keys, @Nullable NewCluster cluster)
       throws IOException {
     Restoration.Result result;
     try (TerminalProgress progress = tools.progress("Restoring")) {
       BufferedInputStream contents = new BufferedInputStream(archive.contents());
       boolean hasShards = ShardRestoration.isFor(contents);
       if (!hasShards && archive.plainFile().isPresent()) {
-        result = Restoration.of(archive.plainFile().get(), folder, progress);
+        result = Restoration.of(archive.plainFile().get(), folder, keys, progress);
       } else {
         if (archive.bytes() >= 0) {
           progress.expect(archive.bytes());
         }
         result =
             hasShards
-                ? ShardRestoration.of(contents, archive.name(), folder, cluster, progress)
-                : Restoration.of(contents, archive.name(), folder, progress);
+                ? ShardRestoration.of(contents, archive.name(), folder, keys, cluster, progress)
+                : Restoration.of(contents, archive.name(), folder, keys, progress);
       }
     }
     switch (result) {

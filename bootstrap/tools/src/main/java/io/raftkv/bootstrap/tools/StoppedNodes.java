@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.raft.StoppedRaftNode;
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.application.port.StoppedMember;
@@ -16,10 +17,11 @@ final class StoppedNodes {
    *
    * @param raftDir the folder of the Raft log; null for the server's default
    */
-  static StoppedMember of(Path dataDir, @Nullable Path raftDir) {
+  static StoppedMember of(Path dataDir, @Nullable Path raftDir, DataKeys keys) {
     return new StoppedRaftNode(
         MemberSnapshots.memberFile(dataDir),
         raftDir == null ? dataDir.resolve("raft") : raftDir,
-        new StorageBatchCodec());
+        new StorageBatchCodec(),
+        keys);
   }
 }

@@ -99,6 +99,7 @@ public final class Tools {
             .addSubcommand(new RecoverCommand(this))
             .addSubcommand(new DoctorCommand(this));
     help(line);
+    line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setExpandAtFiles(false); // a path may begin with @
     line.getCommandSpec()
         .addOption(

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.tools;
 
+import io.raftkv.adapters.storage.keyring.StoredKeys;
 import io.raftkv.adapters.storage.member.FirstMembers;
 import io.raftkv.adapters.storage.offline.FolderReport;
 import io.raftkv.adapters.storage.offline.MemberReport;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The command that checks a data folder. */
@@ -52,14 +54,26 @@ final class VerifyCommand implements Callable<Integer> {
               + " in the data folder")
   private @Nullable Path raftDir;
 
+  @Mixin private KeyOptions key = new KeyOptions();
+
   VerifyCommand(Tools tools) {
     this.tools = tools;
   }
 
   @Override
   public Integer call() throws IOException {
-    List<ToolFault> faults = new ArrayList<>(verify(new NodeFolders(0, dataDir, raftDir)));
-    for (NodeFolders shard : NodeFolders.ofShards(dataDir, raftDir)) {
+    StoredKeys stored = key.ofFolder(dataDir);
+    if (stored.status() != null) {
+      tools.print(
+          List.of("encrypted with the master key " + Quoted.line(stored.status().masterKey())));
+    }
+    NodeFolders first = new NodeFolders(0, dataDir, raftDir, stored.keys());
+    List<ToolFault> faults = new ArrayList<>(verify(first));
+    for (String fault : stored.faults()) {
+      faults.add(
+          new ToolFault(ToolFault.FAILED, fault + "; a start writes it again from the other file"));
+    }
+    for (NodeFolders shard : first.shards()) {
       faults.addAll(verify(shard));
     }
     if (!faults.isEmpty()) {
@@ -72,7 +86,7 @@ final class VerifyCommand implements Callable<Integer> {
   private List<ToolFault> verify(NodeFolders group) throws IOException {
     MemberVerification.Result result;
     try (TerminalProgress progress = tools.progress("Verifying")) {
-      result = MemberVerification.of(group.data(), group.member(), progress);
+      result = MemberVerification.of(group.data(), group.keys(), group.member(), progress);
     }
     return switch (result) {
       case MemberVerification.Result.NoMember _ -> {
@@ -109,9 +123,8 @@ final class VerifyCommand implements Callable<Integer> {
 
   /** Returns a line for each shard of the table that this node has no files of. */
   private List<String> absentShards(NodeFolders first, String nodeId) throws IOException {
-    List<Long> here =
-        NodeFolders.ofShards(dataDir, raftDir).stream().map(NodeFolders::shard).toList();
-    return StoredShards.table(dataDir, first.member()).live().stream()
+    List<Long> here = first.shards().stream().map(NodeFolders::shard).toList();
+    return StoredShards.table(dataDir, first.keys(), first.member()).live().stream()
         .filter(shard -> !here.contains(shard.id()))
         .map(
             shard ->
@@ -125,7 +138,7 @@ final class VerifyCommand implements Callable<Integer> {
   private void alone(NodeFolders group) throws IOException {
     Verification.Result result;
     try (TerminalProgress progress = tools.progress("Verifying")) {
-      result = Verification.of(group.data(), progress);
+      result = Verification.of(group.data(), group.keys(), progress);
     }
     switch (result) {
       case Verification.Result.Unusable(String reason) ->

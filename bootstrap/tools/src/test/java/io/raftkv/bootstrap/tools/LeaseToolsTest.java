@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.tools;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
@@ -34,7 +35,8 @@ final class LeaseToolsTest {
   @BeforeEach
   void write() throws IOException {
     WriteAheadLog log =
-        new WriteAheadLog(folder, new WalOptions(4096, true, 1_000, true, 0), WalObserver.NONE);
+        new WriteAheadLog(
+            folder, DataKeys.none(), new WalOptions(4096, true, 1_000, true, 0), WalObserver.NONE);
     StateMachine machine = new StateMachine(new Retention(10, 1 << 20), ChangeListener.NONE);
     assertInstanceOf(LogStart.Ready.class, log.start(ReplicatedState.of(machine)));
     for (Command command :

@@ -38,6 +38,9 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
      */
     String objectionToVote(RaftGroupId group, TermIndex end);
 
+    /** Returns the request with its entries as this node stores them; null without the group. */
+    AppendEntriesRequestProto toStore(RaftGroupId group, AppendEntriesRequestProto request);
+
     /** Passes on a message that may change the group's log, while no other such message is. */
     void inOrder(RaftGroupId group, Runnable message);
   }
@@ -113,6 +116,7 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
     return new Requests<>(
         AppendEntriesRequestProto::getServerRequest,
         GrpcServerProtocolService::appendEntries,
+        groups::toStore,
         answers);
   }
 
@@ -122,6 +126,7 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
     return new Requests<>(
         InstallSnapshotRequestProto::getServerRequest,
         GrpcServerProtocolService::installSnapshot,
+        (group, request) -> request,
         answers);
   }
 
@@ -133,6 +138,7 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
   private final class Requests<Q, A> implements StreamObserver<Q> {
     private final Function<Q, RaftRpcRequestProto> header;
     private final BiFunction<GrpcServerProtocolService, StreamObserver<A>, StreamObserver<Q>> open;
+    private final BiFunction<RaftGroupId, Q, Q> toStore;
     private final StreamObserver<A> answers;
     private RaftServer server;
     private StreamObserver<Q> requests;
@@ -141,7 +147,9 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
     Requests(
         Function<Q, RaftRpcRequestProto> header,
         BiFunction<GrpcServerProtocolService, StreamObserver<A>, StreamObserver<Q>> open,
+        BiFunction<RaftGroupId, Q, Q> toStore,
         StreamObserver<A> answers) {
+      this.toStore = toStore;
       this.header = header;
       this.open = open;
       this.answers = answers;
@@ -162,9 +170,12 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
       }
       ended = present == null || present != server;
       if (!ended) {
-        groups.inOrder(
-            ProtoUtils.toRaftGroupId(header.apply(request).getRaftGroupId()),
-            () -> requests.onNext(request));
+        RaftGroupId group = ProtoUtils.toRaftGroupId(header.apply(request).getRaftGroupId());
+        Q stored = toStore.apply(group, request);
+        if (stored
+            != null) { // else the group has just closed, and the next request ends the stream
+          groups.inOrder(group, () -> requests.onNext(stored));
+        }
       } else if (requests != null) {
         requests.onError(Status.CANCELLED.asRuntimeException()); // so that no more answers come
       }

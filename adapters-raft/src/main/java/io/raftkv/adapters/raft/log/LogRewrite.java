@@ -1,0 +1,137 @@
+package io.raftkv.adapters.raft.log;
+
+import io.raftkv.application.port.BatchCipher;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.UnreadableBytesException;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the segments of Ratis's log again with the node's current key, or without encryption,
+ * while no server uses the log. The entries stay the same. After a crash each segment has its old
+ * or its new form. For one thread.
+ */
+public final class LogRewrite {
+  private static final int BUFFER_BYTES = 128 * 1024;
+
+  private final Path folder;
+  private final Path temporary;
+  private final BatchCipher cipher;
+
+  /** Creates a rewrite of the folder that holds the segments. */
+  public LogRewrite(Path folder, BatchCipher cipher) {
+    this.folder = folder;
+    this.temporary = folder.resolveSibling("rewritten.tmp");
+    this.cipher = cipher;
+  }
+
+  /** Returns a line for each damaged segment, which stays as it is for the start to judge. */
+  public List<String> run() throws IOException, UnreadableBytesException {
+    List<String> damage = new ArrayList<>();
+    try (Closeable _ = lock()) {
+      Files.deleteIfExists(temporary);
+      for (LogSegment segment : LogSegment.list(folder)) {
+        String fault = rewrite(segment);
+        if (fault != null) {
+          damage.add(fault);
+        }
+      }
+      try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
+        names.force(true);
+      }
+    }
+    return damage;
+  }
+
+  /** Takes Ratis's lock, since a wrong setting may name the log of a running node. */
+  private Closeable lock() throws IOException {
+    FileChannel file =
+        FileChannel.open(
+            folder.resolveSibling("in_use.lock"),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE);
+    if (file.tryLock() == null) {
+      file.close();
+      throw new IOException(folder + " is in use by another process");
+    }
+    return file;
+  }
+
+  private @Nullable String rewrite(LogSegment segment)
+      throws IOException, UnreadableBytesException {
+    List<LogEntryProto> entries = new ArrayList<>();
+    LogScan.Result fault = LogScan.read(segment, entries::add);
+    if (fault instanceof LogScan.Result.Damaged(String what)) {
+      return what;
+    }
+    if (entries.stream().allMatch(this::isCurrent)) {
+      return null;
+    }
+    for (int i = 0; i < entries.size(); i++) {
+      LogEntryProto entry = entries.get(i);
+      String place = "entry " + entry.getIndex() + " in " + segment.file();
+      try {
+        entries.set(i, isCurrent(entry) ? entry : current(entry));
+      } catch (UnreadableBytesException e) {
+        throw e.in(place);
+      } catch (MalformedBytesException e) {
+        return place + " cannot be read: " + e.getMessage();
+      }
+    }
+    try {
+      write(entries, fault instanceof LogScan.Result.Torn torn ? torn : null);
+      Files.move(temporary, segment.file(), StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+    return null;
+  }
+
+  private boolean isCurrent(LogEntryProto entry) {
+    return !entry.hasStateMachineLogEntry() || cipher.isCurrent(StoredEntries.batchOf(entry));
+  }
+
+  private LogEntryProto current(LogEntryProto entry) throws MalformedBytesException {
+    return StoredEntries.with(entry, cipher.encrypt(cipher.decrypt(StoredEntries.batchOf(entry))));
+  }
+
+  /** Writes the new file. A torn end is copied, so that the start judges it as it always does. */
+  private void write(List<LogEntryProto> entries, LogScan.Result.@Nullable Torn torn)
+      throws IOException {
+    try (FileChannel file =
+        FileChannel.open(temporary, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      DataOutputStream out =
+          new DataOutputStream(
+              new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES));
+      out.write(LogScan.HEADER);
+      for (LogEntryProto entry : entries) {
+        CRC32C crc = new CRC32C();
+        entry.writeDelimitedTo(new CheckedOutputStream(out, crc));
+        out.writeInt((int) crc.getValue());
+      }
+      if (torn != null) {
+        try (InputStream old = Files.newInputStream(torn.file())) {
+          old.skipNBytes(torn.length());
+          old.transferTo(out);
+        }
+      }
+      out.flush();
+      file.force(true);
+    }
+  }
+}

@@ -1,0 +1,220 @@
+package io.raftkv.adapters.storage.keyring;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.application.port.BatchCipher;
+import io.raftkv.application.port.MasterKeys;
+import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.UnreadableBytesException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encryption of a server's files, from its start to its end. Before the logs are opened, it
+ * brings all files to the wanted state: encrypted with the current data key, or plain. While the
+ * server runs, it follows the master key. Safe for any thread; the methods block.
+ */
+public final class FolderEncryption {
+  private static final Logger LOG = LogManager.getLogger(FolderEncryption.class);
+
+  private final NodeFiles files;
+  private final @Nullable MasterKeys masters;
+  private final boolean enabled;
+  private final DataKeys keys;
+
+  private @Nullable Keyring keyring; // guarded by this
+  private boolean isRewritten; // guarded by this
+  private volatile @Nullable Status status;
+
+  /** The Raft logs of a node, which another adapter keeps. */
+  @FunctionalInterface
+  public interface RaftLogs {
+    /**
+     * Returns the node's files in one group.
+     *
+     * @param group the folder of the group, relative to the data folder
+     */
+    StoppedMember of(Path group, BatchCipher cipher);
+  }
+
+  /**
+   * The state of a keyring.
+   *
+   * @param masterKey the name of the key that wraps the data keys
+   * @param complete whether all files are known to have the current data key
+   */
+  public record Status(String masterKey, boolean complete) {}
+
+  /**
+   * Creates the object. Nothing is touched before {@link #prepare}.
+   *
+   * @param masters null if no master key was given
+   * @param enabled whether files are to be encrypted; then {@code masters} must not be null
+   */
+  public FolderEncryption(
+      Path dataFolder, RaftLogs raftLogs, @Nullable MasterKeys masters, boolean enabled) {
+    this(new LocalFiles(dataFolder, raftLogs), masters, enabled);
+  }
+
+  FolderEncryption(NodeFiles files, @Nullable MasterKeys masters, boolean enabled) {
+    this.files = files;
+    this.masters = enabled ? Objects.requireNonNull(masters) : masters;
+    this.enabled = enabled;
+    this.keys = new DataKeys(masters);
+  }
+
+  /** Returns the keys for all logs and snapshots. They are usable after {@link #prepare}. */
+  public DataKeys keys() {
+    return keys;
+  }
+
+  /** Returns the state of the keyring, or null if there is none. Does not block. */
+  public @Nullable Status status() {
+    return status;
+  }
+
+  /**
+   * Opens the keyring, and rewrites the files that lack the current key. Call this before any log
+   * is opened. A crash does no harm: the next call continues the work.
+   *
+   * @return why the server cannot start, in one line; null if it can
+   */
+  public synchronized @Nullable String prepare() throws IOException {
+    try {
+      if (!enabled && !files.hasKeyring()) {
+        return null;
+      }
+      try (Closeable lock = files.lock()) {
+        return lock == null
+            ? files.describe() + " is in use by another process; stop that one first"
+            : prepareLocked();
+      }
+    } catch (UnreadableBytesException e) {
+      return e.getMessage();
+    }
+  }
+
+  private @Nullable String prepareLocked() throws IOException, UnreadableBytesException {
+    KeyringFiles.Found found = files.hasKeyring() ? new KeyringFiles(files.keyring()).read() : null;
+    Keyring opened;
+    if (found != null) {
+      opened =
+          Keyring.open(
+              new KeyringFiles(files.keyring()), found.content(), masters, files.describe());
+      resume(opened, found.faults());
+    } else if (enabled) {
+      // Without keys this changes no data, but finds encrypted files whose keyring is lost.
+      var _ = files.rewrite(DataKeys.none());
+      try {
+        opened = Keyring.create(new KeyringFiles(files.keyring()), Objects.requireNonNull(masters));
+      } catch (IOException e) {
+        return "encryption cannot be switched on: " + e.getMessage();
+      }
+    } else {
+      return null;
+    }
+    opened.fill(keys, enabled);
+    keyring = opened;
+    publish(opened);
+    if (!opened.isComplete()) {
+      rewrite();
+    }
+    return null;
+  }
+
+  private void resume(Keyring opened, List<String> faults) throws IOException {
+    if (!faults.isEmpty()) {
+      LOG.warn("{}; writing the keyring again from its other file", String.join(", and ", faults));
+      opened.repair();
+    }
+    if (!enabled) {
+      opened.markMixed();
+      return;
+    }
+    try {
+      var _ = follow(opened);
+    } catch (IOException e) {
+      LOG.warn("the master key cannot be checked for a rotation: {}", e.getMessage());
+    }
+  }
+
+  /** Rewrites the files. The server can run without that, since it reads files of every kind. */
+  private void rewrite() throws UnreadableBytesException {
+    LOG.info("{} the files in {}", enabled ? "encrypting" : "decrypting", files.describe());
+    List<String> left;
+    try {
+      left = files.rewrite(keys);
+    } catch (IOException e) {
+      left = List.of(String.valueOf(e.getMessage()));
+    }
+    isRewritten = left.isEmpty();
+    if (!isRewritten) {
+      LOG.warn(
+          "some files were not {}, and the next start tries again: {}",
+          enabled ? "encrypted with the current data key" : "decrypted, so the key is still needed",
+          String.join("; ", left));
+    }
+  }
+
+  /**
+   * Forgets the data keys that no file needs any more. Call this once the start has succeeded,
+   * which proves that {@link #prepare} has seen the node's true files.
+   */
+  public synchronized void started() {
+    Keyring opened = keyring;
+    if (opened == null || !isRewritten) {
+      return;
+    }
+    isRewritten = false;
+    try {
+      if (enabled) {
+        opened.markComplete();
+        publish(opened);
+        LOG.info("all files are encrypted; the master key is {}", opened.masterKey());
+      } else {
+        opened.delete();
+        keyring = null;
+        status = null;
+        LOG.info("all files are decrypted; this node no longer needs encryption.key");
+      }
+    } catch (IOException e) {
+      LOG.warn("the keyring keeps its old keys until the next start: {}", e.getMessage());
+    }
+  }
+
+  /**
+   * Wraps the data keys again if the current master key has changed. New entries and snapshots then
+   * get a new data key. Call this only while the logs are open, after {@link #started}.
+   *
+   * @throws IOException if the master key or the disk fails; the old keys stay in use
+   */
+  public synchronized void followMasterKey() throws IOException {
+    Keyring opened = keyring;
+    if (enabled && opened != null && follow(opened)) {
+      isRewritten = false;
+      opened.fill(keys, true);
+      publish(opened);
+    }
+  }
+
+  private boolean follow(Keyring opened) throws IOException {
+    String before = opened.masterKey();
+    boolean changed = opened.follow(Objects.requireNonNull(masters));
+    if (changed) {
+      LOG.info(
+          "the master key is {} now; this node's files no longer need {}",
+          opened.masterKey(),
+          before);
+    }
+    return changed;
+  }
+
+  private void publish(Keyring opened) {
+    status = new Status(opened.masterKey(), opened.isComplete());
+  }
+}

@@ -1,0 +1,31 @@
+package io.raftkv.adapters.storage.keyring;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.application.port.UnreadableBytesException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The files of a node, as a change of their encryption needs them. Tests replace it. */
+interface NodeFiles {
+  /** Returns the data folder, for messages. */
+  String describe();
+
+  /** Returns whether the folder of the keyring exists. */
+  boolean hasKeyring();
+
+  /** Returns the folder of the keyring, and creates it if it is missing. */
+  Folder keyring() throws IOException;
+
+  /** Keeps other processes out of the data folder. Returns null if one is using the folder. */
+  @Nullable Closeable lock() throws IOException;
+
+  /**
+   * Writes all files again that lack the current key.
+   *
+   * @return a line for each file that had to stay as it is
+   */
+  List<String> rewrite(DataKeys keys) throws IOException, UnreadableBytesException;
+}

@@ -1,0 +1,352 @@
+package io.raftkv.adapters.storage.keyring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.adapters.storage.disk.SimulatedDisk;
+import io.raftkv.adapters.storage.wal.SampleLog;
+import io.raftkv.application.port.MasterKeys;
+import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.testkit.LogLines;
+import io.raftkv.testkit.keys.MemoryMasterKeys;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Switches the encryption of a data folder on and off and rotates its key, on a simulated disk. */
+@SuppressWarnings("ByteBufferBackingArray") // each buffer here wraps a whole array
+final class FolderEncryptionTest {
+  private static final List<String> FOLDERS = List.of("keyring", "snapshots", "wal");
+  private static final String INTACT = "; it is not damaged, and nothing was changed: ";
+
+  private final SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
+  private final MemoryMasterKeys masters = new MemoryMasterKeys();
+  private SampleLog.Start expected = new SampleLog.Start.Refused("not filled");
+
+  private record SimulatedFiles(SimulatedDisk disk) implements NodeFiles {
+    @Override
+    public String describe() {
+      return "data";
+    }
+
+    @Override
+    public boolean hasKeyring() {
+      return !disk.contents("keyring").isEmpty();
+    }
+
+    @Override
+    public Folder keyring() {
+      return disk.folder("keyring");
+    }
+
+    @Override
+    public @Nullable Closeable lock() throws IOException {
+      return disk.folder("wal").tryLock("LOCK");
+    }
+
+    @Override
+    public List<String> rewrite(DataKeys keys) throws IOException, UnreadableBytesException {
+      disk.keys(keys);
+      return GroupRewrite.run(disk.folder("wal"), disk.folder("snapshots"));
+    }
+  }
+
+  @BeforeEach
+  void fill() throws IOException {
+    SampleLog.fill(disk);
+    expected = assertInstanceOf(SampleLog.Start.Started.class, SampleLog.start(disk));
+  }
+
+  private FolderEncryption encryption(@Nullable MasterKeys with, boolean enabled) {
+    return new FolderEncryption(new SimulatedFiles(disk), with, enabled);
+  }
+
+  /** Runs a start as a server does. */
+  private SampleLog.Start start(FolderEncryption encryption) throws IOException {
+    String refusal = encryption.prepare();
+    if (refusal != null) {
+      return new SampleLog.Start.Refused(refusal);
+    }
+    disk.keys(encryption.keys());
+    SampleLog.Start start = SampleLog.start(disk);
+    if (start instanceof SampleLog.Start.Started) {
+      encryption.started();
+    }
+    return start;
+  }
+
+  private FolderEncryption started(@Nullable MasterKeys with, boolean enabled) throws IOException {
+    FolderEncryption encryption = encryption(with, enabled);
+    assertEquals(expected, start(encryption));
+    return encryption;
+  }
+
+  private String refusal(@Nullable MasterKeys with, boolean enabled) throws IOException {
+    Map<String, ByteBuffer> before = files();
+    String reason =
+        assertInstanceOf(SampleLog.Start.Refused.class, start(encryption(with, enabled))).reason();
+    assertEquals(before, files(), reason);
+    return reason;
+  }
+
+  private Map<String, ByteBuffer> files() {
+    Map<String, ByteBuffer> files = new TreeMap<>();
+    for (String folder : FOLDERS) {
+      disk.contents(folder)
+          .forEach((name, bytes) -> files.put(folder + "/" + name, ByteBuffer.wrap(bytes)));
+    }
+    return files;
+  }
+
+  private void restore(Map<String, ByteBuffer> files) {
+    for (String folder : FOLDERS) {
+      Map<String, byte[]> own = new TreeMap<>();
+      files.forEach(
+          (path, bytes) -> {
+            if (path.startsWith(folder + "/")) {
+              own.put(path.substring(folder.length() + 1), bytes.array().clone());
+            }
+          });
+      disk.replace(folder, own);
+    }
+  }
+
+  /** Returns the files in which a value can be read. Values consist of one repeated byte. */
+  private List<String> readable() {
+    return files().entrySet().stream()
+        .filter(file -> hasValue(file.getValue().array()))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static boolean hasValue(byte[] bytes) {
+    int run = 0;
+    for (int at = 1; at < bytes.length && run < 16; at++) {
+      run = bytes[at] != 0 && bytes[at] == bytes[at - 1] ? run + 1 : 0;
+    }
+    return run == 16;
+  }
+
+  private long dataKeys() {
+    byte[] keyring = Objects.requireNonNull(disk.contents("keyring").get("data-keys"));
+    return new String(keyring, StandardCharsets.US_ASCII).lines().count() - 3;
+  }
+
+  private String lastFile(String part) {
+    return files().keySet().stream().filter(name -> name.contains(part)).toList().getLast();
+  }
+
+  private byte[] bytes(Map<String, ByteBuffer> files, String path) {
+    return Objects.requireNonNull(files.get(path)).array();
+  }
+
+  @Test
+  void oneStartEncryptsAllFilesAndAnotherDecryptsThem() throws IOException {
+    List<String> plain = readable();
+    assertTrue(plain.size() > 4, plain::toString);
+    assertEquals(
+        new FolderEncryption.Status(masters.currentName(), true), started(masters, true).status());
+    assertEquals(List.of(), readable());
+    Map<String, ByteBuffer> encrypted = files();
+    var _ = started(masters, true);
+    assertEquals(encrypted, files());
+    assertNull(started(masters, false).status());
+    assertEquals(plain, readable());
+    assertEquals(Map.of(), disk.contents("keyring"));
+    var _ = started(null, false);
+  }
+
+  @Test
+  void aRotationNeedsNoRestartAndTheNextStartForgetsTheOldDataKey() throws Exception {
+    FolderEncryption running = started(masters, true);
+    ByteBuffer before = running.keys().encrypt(ByteBuffer.allocate(3));
+    running.followMasterKey();
+    assertTrue(running.keys().isCurrent(before));
+    masters.rotate();
+    running.followMasterKey();
+    assertEquals(new FolderEncryption.Status(masters.currentName(), false), running.status());
+    assertFalse(running.keys().isCurrent(before));
+    assertEquals(2, dataKeys());
+    masters.forgetOldKeys();
+    var _ = started(masters, true);
+    assertEquals(1, dataKeys());
+    FolderEncryption later = started(masters, true);
+    assertThrows(UnreadableBytesException.class, () -> later.keys().decrypt(before));
+  }
+
+  @Test
+  void aFailedRotationKeepsTheKeyThatIsOnDisk() throws IOException {
+    FolderEncryption running = started(masters, true);
+    ByteBuffer before = running.keys().encrypt(ByteBuffer.allocate(3));
+    masters.rotate();
+    masters.fail(true);
+    assertThrows(IOException.class, running::followMasterKey);
+    masters.fail(false);
+    disk.capacity(disk.usedBytes());
+    assertThrows(IOException.class, running::followMasterKey);
+    assertTrue(running.keys().isCurrent(before));
+    disk.capacity(Long.MAX_VALUE);
+    running.followMasterKey();
+    assertFalse(running.keys().isCurrent(before));
+  }
+
+  /** A change of the encryption. */
+  enum Change {
+    ON,
+    ROTATION,
+    OFF
+  }
+
+  /** After the power loss, the operator either goes on with the change, or takes it back. */
+  @ParameterizedTest
+  @EnumSource(Change.class)
+  void aPowerLossAtAnyMomentLosesNothing(Change change) throws IOException {
+    if (change != Change.ON) {
+      var _ = started(masters, true);
+      masters.rotate();
+    }
+    Map<String, ByteBuffer> before = files();
+    boolean enabled = change != Change.OFF;
+    int operations = 0;
+    for (boolean interrupted = true; interrupted; operations++) {
+      for (boolean thenEnabled : new boolean[] {true, false}) {
+        restore(before);
+        disk.failPowerAfter(operations);
+        try {
+          var _ = start(encryption(masters, enabled));
+        } catch (IOException e) {
+          assertTrue(disk.isOff(), e::toString);
+        }
+        interrupted = disk.isOff();
+        disk.losePowerAndReturn();
+        var _ = started(masters, thenEnabled);
+        disk.losePowerAndReturn();
+        assertEquals(thenEnabled, readable().isEmpty(), "after " + operations);
+        var _ = started(thenEnabled ? masters : null, thenEnabled);
+      }
+    }
+    assertTrue(operations > 50, "only " + operations + " operations");
+  }
+
+  @Test
+  void aFullDiskOnlyPostponesTheRewrite() throws IOException {
+    disk.capacity(disk.usedBytes() + 1_000);
+    assertFalse(Objects.requireNonNull(started(masters, true).status()).complete());
+    assertNotEquals(List.of(), readable());
+    disk.capacity(Long.MAX_VALUE);
+    var _ = started(masters, true);
+    assertEquals(List.of(), readable());
+  }
+
+  @Test
+  void aMissingKeyIsNamed() throws IOException {
+    var _ = started(masters, true);
+    String needs = "data is encrypted with the master key " + masters.currentName();
+    assertEquals(
+        needs + ", and no key was given" + INTACT + "name that key in encryption.key",
+        refusal(null, false));
+    MemoryMasterKeys other = new MemoryMasterKeys();
+    assertEquals(
+        needs + ", which is not in " + other.describe() + INTACT + "add that key to encryption.key",
+        refusal(other, true));
+    masters.fail(true);
+    assertEquals(
+        "%s, which cannot be used (%s is not reachable)%srepair that"
+            .formatted(needs, masters.describe(), INTACT),
+        refusal(masters, true));
+  }
+
+  @Test
+  void aLostKeyringIsNeitherReplacedNorTakenForDamage() throws IOException {
+    var _ = started(masters, true);
+    disk.replace("keyring", Map.of());
+    for (String reason : List.of(refusal(masters, true), refusal(null, false))) {
+      assertTrue(
+          reason.matches(
+              "snapshots/\\S+ is encrypted with the data key [0-9a-f]{16}, which is in no keyring"
+                  + " here"
+                  + INTACT
+                  + ".*"),
+          reason);
+    }
+  }
+
+  @Test
+  void eitherFileOfTheKeyringRepairsTheOther() throws IOException {
+    var _ = started(masters, true);
+    Map<String, ByteBuffer> good = files();
+    for (String name : KeyringFiles.NAMES) {
+      for (int at = 0; at < bytes(good, "keyring/" + name).length; at++) {
+        restore(good);
+        Map<String, ByteBuffer> bad = files();
+        bytes(bad, "keyring/" + name)[at] ^= 0x10;
+        restore(bad);
+        assertNull(encryption(masters, true).prepare());
+        assertEquals(good, files(), name + " at " + at);
+      }
+    }
+    disk.replace("keyring", Map.of("data-keys", new byte[3]));
+    assertEquals(
+        "keyring/data-keys is corrupt: its checksum does not match, and keyring/data-keys.copy is"
+            + " missing; no data can be read without them",
+        assertThrows(IOException.class, encryption(masters, true)::prepare).getMessage());
+  }
+
+  @Test
+  void damageIsNamedAsDamageAndKeepsTheKeys() throws IOException {
+    var _ = started(masters, true);
+    Map<String, ByteBuffer> good = files();
+    Map<String, ByteBuffer> bad = files();
+    String segment = lastFile("wal-");
+    bytes(bad, segment)[100] ^= 1;
+    restore(bad);
+    assertTrue(
+        refusal(masters, true).startsWith(segment + " is corrupt at offset 32: the checksum"));
+    assertInstanceOf(SampleLog.Start.Refused.class, start(encryption(masters, false)));
+    assertEquals(1, dataKeys());
+    Map<String, ByteBuffer> repaired = files();
+    repaired.put(segment, good.get(segment));
+    restore(repaired);
+    var _ = started(masters, false);
+  }
+
+  @Test
+  void aTornTailIsCutOffWithItsUsualMessage() throws IOException {
+    Map<String, ByteBuffer> torn = files();
+    byte[] segment = bytes(torn, lastFile("wal-"));
+    Arrays.fill(segment, segment.length - 100, segment.length - 60, (byte) 7);
+    restore(torn);
+    try (LogLines lines = new LogLines(GroupRewrite.class)) {
+      var _ = started(masters, true);
+      assertTrue(lines.lines().getFirst().endsWith("of a write that was never acknowledged"));
+    }
+    assertEquals(List.of(), readable());
+  }
+
+  @Test
+  void aFolderInUseIsLeftAlone() throws IOException {
+    try (Closeable _ = disk.folder("wal").tryLock("LOCK")) {
+      assertEquals(
+          "data is in use by another process; stop that one first", refusal(masters, true));
+    }
+  }
+}

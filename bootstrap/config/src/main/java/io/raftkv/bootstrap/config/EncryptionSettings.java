@@ -1,0 +1,64 @@
+package io.raftkv.bootstrap.config;
+
+import io.raftkv.adapters.keys.KeySources;
+import io.raftkv.application.port.MasterKeys;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of the encryption of a node's files. */
+public final class EncryptionSettings {
+  static final SettingTable TABLE = new SettingTable();
+
+  private static final String AUTO = "auto";
+
+  /** The sources of master keys. The first one has the current key. */
+  public static final Setting<KeySources> KEY =
+      TABLE.plain(
+          "encryption.key",
+          new SettingType<>(
+              "source,...",
+              text -> SettingType.parsed(text, KeySources::parse),
+              KeySources::toString),
+          "",
+          "where the master key is: file:PATH, env:NAME, aws-kms:KEY or vault:URL; further sources"
+              + " only decrypt");
+
+  private static final Setting<String> ENABLED =
+      TABLE.plain(
+          "encryption.enabled",
+          SettingType.oneOf(AUTO, "true", "false"),
+          AUTO,
+          "whether the node encrypts its files: auto does if encryption.key is set, true demands"
+              + " that key, and false decrypts the files at the start");
+
+  /** The time between two questions to a key service. */
+  public static final Setting<Duration> CHECK_EVERY =
+      TABLE.plain(
+          "encryption.check_every",
+          SettingType.POSITIVE_DURATION,
+          "1m0s",
+          "how often a key service is asked whether its master key was rotated");
+
+  private EncryptionSettings() {}
+
+  /** Returns whether the node encrypts its files. */
+  public static boolean isEnabled(Configuration configuration) {
+    return !configuration.value(KEY).isEmpty() && !configuration.value(ENABLED).equals("false");
+  }
+
+  /** Returns the master keys that the settings name; null if they name none. */
+  public static @Nullable MasterKeys masterKeys(
+      Configuration configuration, Map<String, String> environment) {
+    KeySources sources = configuration.value(KEY);
+    return sources.isEmpty() ? null : sources.open(environment);
+  }
+
+  static void check(Configuration configuration) throws ConfigFault {
+    if (configuration.value(ENABLED).equals("true") && configuration.value(KEY).isEmpty()) {
+      throw new ConfigFault(
+          configuration.origin(ENABLED)
+              + ": encryption.enabled: there is no master key; set encryption.key as well");
+    }
+  }
+}
