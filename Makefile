@@ -15,7 +15,7 @@ FAULTS ?=
 CHAOS = ChaosIT
 
 .PHONY: build run test test-integration test-chaos soak bench bench-quick bench-cluster bench-cluster-quick \
-	test-chaos-shards bench-shards bench-shards-quick \
+	test-chaos-shards bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick test-coverage \
 	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages verify fix clean
 
@@ -62,6 +62,8 @@ bench-shards: dist  ## measure shards on three to seven nodes for six minutes; w
 	  benchmarks/run.sh full $(REPORT)
 bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works
 	SECTIONS="machine shards-growth shards-costs shards-many" DOCS= benchmarks/run.sh quick $(REPORT)
+bench-encryption: dist  ## compare puts with and without encryption for eight minutes; writes REPORT and DOCS
+	SECTIONS="machine encryption" MARKS="encryption report" DOCS=$(DOCS) benchmarks/run.sh full $(REPORT)
 test-coverage:      ## run all tests with coverage reports in each module's target/site/jacoco
 	$(MVN) -Pcoverage verify
 dist:               ## build the distribution, a folder and a tar.gz, in bootstrap/target/dist

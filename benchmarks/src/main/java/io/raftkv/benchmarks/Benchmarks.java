@@ -1,6 +1,7 @@
 package io.raftkv.benchmarks;
 
 import io.raftkv.benchmarks.cluster.ClusterComparison;
+import io.raftkv.benchmarks.cluster.EncryptionCost;
 import io.raftkv.benchmarks.cluster.EtcdToolComparison;
 import io.raftkv.benchmarks.cluster.GrpcComparison;
 import io.raftkv.benchmarks.cluster.ManyShards;
@@ -31,6 +32,7 @@ public final class Benchmarks {
           case "size" -> DataSize.section(effort);
           case "grpc" -> GrpcComparison.section(effort);
           case "etcd" -> EtcdToolComparison.section(effort);
+          case "encryption" -> EncryptionCost.section(effort);
           case "watchers" -> WatcherCost.section(effort);
           case "cluster" -> ClusterComparison.section(effort);
           case "shards-growth" -> ShardGrowth.section(effort);

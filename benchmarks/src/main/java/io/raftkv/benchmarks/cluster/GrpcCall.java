@@ -1,9 +1,10 @@
 package io.raftkv.benchmarks.cluster;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** A gRPC method and its request message, which can only hold a few short fields. */
+/** A gRPC method and its request message, which can only hold a few kinds of fields. */
 final class GrpcCall {
   private static final int FRAME_HEADER_BYTES = 5;
   private static final int LARGEST = 127;
@@ -42,7 +43,7 @@ final class GrpcCall {
 
   private GrpcCall bytes(int field, byte[] bytes) {
     message.write(field << 3 | 2);
-    message.write(oneByte(bytes.length));
+    varint(bytes.length);
     message.writeBytes(bytes);
     return this;
   }
@@ -50,16 +51,16 @@ final class GrpcCall {
   /** Adds an integer or enum field. */
   GrpcCall number(int field, int value) {
     message.write(field << 3);
-    message.write(oneByte(value));
+    varint(value);
     return this;
   }
 
-  /** Returns the value as a varint of one byte. */
-  private static int oneByte(int value) {
-    if (value < 0 || value > LARGEST) {
-      throw new IllegalArgumentException(value + " takes more than a byte");
+  private void varint(int value) {
+    int left = value;
+    for (; (left & ~LARGEST) != 0; left >>>= 7) {
+      message.write((left & LARGEST) | (LARGEST + 1));
     }
-    return value;
+    message.write(left);
   }
 
   /** Keeps the client's side of the stream open, as if more messages could follow. */
@@ -80,10 +81,10 @@ final class GrpcCall {
   /** Returns the message with gRPC's frame header, uncompressed. */
   byte[] framed() {
     byte[] bytes = bytes();
-    byte[] framed = new byte[FRAME_HEADER_BYTES + bytes.length];
-    framed[FRAME_HEADER_BYTES - 2] = (byte) (bytes.length >> 8);
-    framed[FRAME_HEADER_BYTES - 1] = (byte) bytes.length;
-    System.arraycopy(bytes, 0, framed, FRAME_HEADER_BYTES, bytes.length);
-    return framed;
+    return ByteBuffer.allocate(FRAME_HEADER_BYTES + bytes.length)
+        .put((byte) 0)
+        .putInt(bytes.length)
+        .put(bytes)
+        .array();
   }
 }
