@@ -155,7 +155,7 @@ spec:
                 tls:
                   description: TLS for clients and between the nodes.
                   type: object
-                  default: {}
+                  default: {validity: '2160h', authorityValidity: '87600h'}
                   x-kubernetes-validations:
                     - rule: >-
                         duration(self.validity) >= duration('10s') && duration(self.authorityValidity) >=
@@ -276,7 +276,7 @@ spec:
                 backup:
                   description: Backups, which the nodes take by themselves.
                   type: object
-                  default: {}
+                  default: {to: '', existingClaim: '', trigger: ''}
                   x-kubernetes-validations:
                     - rule: self.trigger == '' || self.to != '' || self.existingClaim != ''
                       message: trigger needs a place for the backup; set to or existingClaim
