@@ -1,0 +1,65 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.raftkv</groupId>
+    <artifactId>raftkv</artifactId>
+    <version>1.0.0-SNAPSHOT</version>
+    <relativePath>../../../pom.xml</relativePath>
+  </parent>
+  <artifactId>raftkv-operator-tests</artifactId>
+  <name>RaftKV operator tests</name>
+
+  <properties>
+    <!-- The version of the Kubernetes client that the operator uses. -->
+    <kubernetes-model.version>7.6.1</kubernetes-model.version>
+    <!-- The distributions that play the images raftkv and raftkv-operator. -->
+    <raftkv.server.dist>${maven.multiModuleProjectDirectory}/bootstrap/target/dist/raftkv-${project.version}</raftkv.server.dist>
+    <raftkv.operator.dist>${maven.multiModuleProjectDirectory}/deploy/operator/target/dist/raftkv-operator-${project.version}</raftkv.operator.dist>
+    <!-- With true, the further scenarios run, too: see make test-operator. -->
+    <raftkv.operator.all>false</raftkv.operator.all>
+  </properties>
+
+  <dependencies>
+    <!-- The tests use no classes of these modules. They run the distributions, which must be built first. -->
+    <dependency>
+      <groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${kubernetes-model.version}</version><scope>test</scope>
+      <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-jdk</artifactId><version>${kubernetes-model.version}</version><scope>test</scope></dependency>
+    <!-- The client would log each request that fails while a test has killed the API server. -->
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>${slf4j.version}</version><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- This module has only tests, so the folder of main classes does not exist. -->
+          <compilerArgs combine.children="append"><arg>-Xlint:-path</arg></compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- Native access lets the tests open sockets in their network namespaces. -->
+          <argLine>${brief.jvm} --enable-native-access=ALL-UNNAMED</argLine>
+          <systemPropertyVariables>
+            <junit.jupiter.execution.timeout.default>20m</junit.jupiter.execution.timeout.default>
+            <raftkv.root>${maven.multiModuleProjectDirectory}</raftkv.root>
+            <raftkv.server.dist>${raftkv.server.dist}</raftkv.server.dist>
+            <raftkv.operator.dist>${raftkv.operator.dist}</raftkv.operator.dist>
+            <raftkv.operator.all>${raftkv.operator.all}</raftkv.operator.all>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,74 @@
+package io.raftkv.operator.rig;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.stream.Stream;
+
+/** The faults that a test can cause. */
+public final class Faults {
+  private static final int DAMAGE_OFFSET = 100;
+  private static final int DAMAGE_BYTES = 300;
+
+  private final ControlPlane controlPlane;
+  private final Kubelet kubelet;
+  private final Journal journal;
+
+  Faults(ControlPlane controlPlane, Kubelet kubelet, Journal journal) {
+    this.controlPlane = controlPlane;
+    this.kubelet = kubelet;
+    this.journal = journal;
+  }
+
+  /** Sends SIGKILL to the pod's processes. The kubelet starts them again. */
+  public void kill(Pod pod) {
+    journal.note("FAULT", "kill " + pod.getMetadata().getName());
+    kubelet.worker(pod).kill();
+  }
+
+  /** Kills the pod's processes, and overwrites some bytes in each larger file below /data. */
+  public void damageVolume(Pod pod) throws IOException {
+    journal.note("FAULT", "damage the volume of " + pod.getMetadata().getName());
+    kubelet.worker(pod).killAndHarm(Faults::damage);
+  }
+
+  private static void damage(Path volume) throws IOException {
+    byte[] garbage = new byte[DAMAGE_BYTES];
+    Arrays.fill(garbage, (byte) 0x5a);
+    try (Stream<Path> files = Files.walk(volume)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+          if (open.length() > DAMAGE_OFFSET + 2 * DAMAGE_BYTES) {
+            open.seek(DAMAGE_OFFSET);
+            open.write(garbage);
+          }
+        }
+      }
+    }
+  }
+
+  /** Kills the pod's processes, and deletes their files below /data. */
+  public void wipeVolume(Pod pod) throws IOException {
+    journal.note("FAULT", "wipe the volume of " + pod.getMetadata().getName());
+    kubelet.worker(pod).killAndHarm(Faults::wipe);
+  }
+
+  private static void wipe(Path volume) throws IOException {
+    for (Path entry : Folders.list(volume)) {
+      if (!entry.endsWith("lost+found")) {
+        Folders.delete(entry);
+      }
+    }
+  }
+
+  /** Sends SIGKILL to the API server, starts it again, and returns once it is ready. */
+  public void killApiServer() throws IOException {
+    journal.note("FAULT", "kill the API server");
+    controlPlane.killApiServer();
+    controlPlane.startApiServer();
+    journal.note("FAULT", "the API server is back");
+  }
+}
