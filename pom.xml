@@ -221,6 +221,7 @@
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>${kubernetes-model.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><version>${kubernetes-model.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><version>${kubernetes-model.version}</version></dependency>
+      <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-rbac</artifactId><version>${kubernetes-model.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><version>${kubernetes-model.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <!-- Uses the JDK's HTTP client instead of Netty and Apache's clients. -->

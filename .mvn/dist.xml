@@ -25,12 +25,13 @@
       <directory>${maven.multiModuleProjectDirectory}/docs</directory>
       <outputDirectory>docs</outputDirectory>
     </fileSet>
-    <!-- Leaves out the files for the image, the packages and the trial cluster, which need the sources. -->
+    <!-- Leaves out the files for the image, the operator, the packages and the trial cluster, which need the sources. -->
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/deploy</directory>
       <outputDirectory>deploy</outputDirectory>
       <excludes>
         <exclude>docker/**</exclude>
+        <exclude>operator/**</exclude>
         <exclude>packages/**</exclude>
         <exclude>*.sh</exclude>
       </excludes>

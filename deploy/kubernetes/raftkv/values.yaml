@@ -1,3 +1,8 @@
+# Whether this release runs nodes of its own. All values but those of the operator describe these nodes. To install
+# only the operator, set this to false and operator.enabled to true.
+cluster:
+  enabled: true
+
 # The number of nodes. Three nodes tolerate the loss of one, and five nodes the loss of two. Before you reduce the
 # number, remove the nodes from the cluster with POST /cluster/remove.
 replicas: 3
@@ -58,6 +63,13 @@ tls:
   # Whether clients must also show certificates.
   clientCertificates: false
 
+encryption:
+  # Whether new data on the volumes are encrypted. To switch encryption off, set this to false and keep the secret: the
+  # nodes need it to read their older data.
+  enabled: false
+  # The name of your secret whose entry keys is the key file.
+  existingSecret: ""
+
 service:
   type: ClusterIP
   annotations: {}
@@ -82,3 +94,25 @@ serviceMonitor:
   enabled: false
   interval: 15s
   labels: {}
+
+# The operator, which runs the clusters that RaftKVCluster resources describe. It leaves this release's nodes alone.
+operator:
+  enabled: false
+  # The namespaces that the operator watches. It has rights only there. If empty, all namespaces.
+  namespaces: []
+  # Whether this release installs the custom resource definitions. Only one release in a Kubernetes cluster can do so.
+  # The definitions stay when the release is uninstalled.
+  definitions: true
+  # One pod works at a time. A second one takes over if the first one fails.
+  replicas: 1
+  image:
+    repository: raftkv-operator
+    tag: ""          # if empty, the chart's appVersion
+    pullPolicy: IfNotPresent
+    pullSecrets: []
+  resources:
+    requests: {cpu: 50m, memory: 384Mi}
+    limits: {memory: 384Mi}
+  nodeSelector: {}
+  tolerations: []
+  priorityClassName: ""

@@ -43,3 +43,51 @@ httpGet: {path: {{ index . 1 }}, port: http, scheme: {{ include "raftkv.scheme" 
 {{- end -}}
 {{- join "," $members -}}
 {{- end }}
+
+{{/* "true" if the release has nodes of its own. The values of an older release have no section cluster. */}}
+{{- define "raftkv.hasCluster" -}}
+{{ if dig "enabled" true (.Values.cluster | default dict) }}true{{ end }}
+{{- end }}
+
+{{- define "raftkv.operator.name" -}}
+{{ include "raftkv.name" . | trimSuffix "-operator" }}-operator
+{{- end }}
+
+{{/* The operator's pods have another name than the nodes, so that no service of the nodes selects them. */}}
+{{- define "raftkv.operator.selector" -}}
+app.kubernetes.io/name: raftkv-operator
+app.kubernetes.io/instance: {{ .Release.Name }}
+{{- end }}
+
+{{- define "raftkv.operator.labels" -}}
+{{ include "raftkv.labels" . | replace (include "raftkv.selector" .) (include "raftkv.operator.selector" .) }}
+{{- end }}
+
+{{/* A role and its binding to the operator. Takes the root, a name, a namespace or "" for all, and the rules. */}}
+{{- define "raftkv.operator.role" -}}
+{{- $root := index . 0 -}}
+{{- $name := index . 1 -}}
+{{- $namespace := index . 2 -}}
+{{- $kind := ternary "ClusterRole" "Role" (empty $namespace) -}}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}
+metadata:
+  name: {{ $name }}
+  {{- with $namespace }}
+  namespace: {{ quote . }}
+  {{- end }}
+  labels: {{- include "raftkv.operator.labels" $root | nindent 4 }}
+rules: {{- toYaml (index . 3) | nindent 2 }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}Binding
+metadata:
+  name: {{ $name }}
+  {{- with $namespace }}
+  namespace: {{ quote . }}
+  {{- end }}
+  labels: {{- include "raftkv.operator.labels" $root | nindent 4 }}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ $name }}}
+subjects:
+  - {kind: ServiceAccount, name: {{ include "raftkv.operator.name" $root }}, namespace: {{ $root.Release.Namespace }}}
+{{- end }}

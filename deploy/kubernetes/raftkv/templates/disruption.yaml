@@ -1,3 +1,4 @@
+{{- if include "raftkv.hasCluster" . }}
 # Kubernetes may only evict one pod of this store at a time, for example when it drains machines.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -9,3 +10,4 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "raftkv.selector" . | nindent 6 }}
+{{- end }}

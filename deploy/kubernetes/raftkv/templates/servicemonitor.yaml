@@ -1,4 +1,4 @@
-{{- if .Values.serviceMonitor.enabled }}
+{{- if and (include "raftkv.hasCluster" .) .Values.serviceMonitor.enabled }}
 {{- $name := include "raftkv.name" . }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor

@@ -1,3 +1,4 @@
+{{- if include "raftkv.hasCluster" . }}
 {{- $name := include "raftkv.name" . }}
 # The service for clients: any node that is ready takes any request.
 apiVersion: v1
@@ -39,3 +40,4 @@ spec:
     - {name: http, port: 8080, targetPort: http}
     - {name: grpc, port: 9090, targetPort: grpc}
     - {name: etcd, port: 2379, targetPort: etcd}
+{{- end }}

@@ -1,4 +1,9 @@
+{{- if include "raftkv.hasCluster" . }}
 {{- $name := include "raftkv.name" . }}
+{{- $encryption := .Values.encryption | default dict }}
+{{- if and $encryption.enabled (not $encryption.existingSecret) }}
+{{- fail "encryption.existingSecret is needed where encryption.enabled is true" }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -109,6 +114,10 @@ spec:
             - {name: RAFTKV_TLS__ENABLE_MTLS, value: "true"}
             {{- end }}
             {{- end }}
+            {{- if $encryption.existingSecret }}
+            - {name: RAFTKV_ENCRYPTION__ENABLED, value: {{ $encryption.enabled | default false | quote }}}
+            - {name: RAFTKV_ENCRYPTION__KEY, value: "file:/etc/raftkv/encryption/keys"}
+            {{- end }}
             {{- range $path, $value := .Values.config }}
             - {name: RAFTKV_{{ $path | replace "." "__" | upper }}, value: {{ include "raftkv.setting" $value | quote }}}
             {{- end }}
@@ -157,11 +166,18 @@ spec:
             {{- if .Values.tls.enabled }}
             - {name: tls, mountPath: /etc/raftkv/tls, readOnly: true}
             {{- end }}
+            {{- if $encryption.existingSecret }}
+            - {name: encryption, mountPath: /etc/raftkv/encryption, readOnly: true}
+            {{- end }}
       volumes:
         - {name: tmp, emptyDir: {medium: Memory, sizeLimit: 64Mi}}
         {{- if .Values.tls.enabled }}
         - name: tls
           secret: {secretName: {{ required "tls.existingSecret is needed where tls.enabled is true" .Values.tls.existingSecret }}, defaultMode: 288}
+        {{- end }}
+        {{- with $encryption.existingSecret }}
+        - name: encryption
+          secret: {secretName: {{ . }}, defaultMode: 288}
         {{- end }}
   volumeClaimTemplates:
     - metadata: {name: data}
@@ -171,3 +187,4 @@ spec:
         storageClassName: {{ . }}
         {{- end }}
         resources: {requests: {storage: {{ .Values.storage.size }}}}
+{{- end }}

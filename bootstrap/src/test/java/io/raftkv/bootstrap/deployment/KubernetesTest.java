@@ -265,6 +265,22 @@ final class KubernetesTest {
     assertEquals("raftkv-db", scraped.getRelabelings().getFirst().getReplacement());
   }
 
+  @Test
+  void podsKeepTheEncryptionKeysWhenEncryptionIsSwitchedOff() throws IOException {
+    assertThrows(RuntimeException.class, () -> Chart.render("db", "encryption: {enabled: true}"));
+    for (String enabled : List.of("true", "false")) {
+      String values = "encryption: {existingSecret: keys, enabled: " + enabled + "}";
+      PodSpec pod = pod(Chart.objects(Chart.render("raftkv", values)), "raftkv");
+      var mount = container(pod).getVolumeMounts().getLast();
+      assertEquals(mount.getName(), pod.getVolumes().getLast().getName());
+      assertEquals("keys", pod.getVolumes().getLast().getSecret().getSecretName());
+      List<EnvVar> variables = container(pod).getEnv();
+      String key = "file:" + mount.getMountPath() + "/keys";
+      assertTrue(variables.contains(new EnvVar("RAFTKV_ENCRYPTION__KEY", key, null)));
+      assertTrue(variables.contains(new EnvVar("RAFTKV_ENCRYPTION__ENABLED", enabled, null)));
+    }
+  }
+
   /** Checks that the manifests for users without Helm are the chart with its defaults. */
   @Test
   void thePlainManifestsMatchTheChart() throws IOException {
