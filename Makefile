@@ -15,7 +15,7 @@ FAULTS ?=
 CHAOS = ChaosIT
 
 .PHONY: build run test test-integration test-chaos soak bench bench-quick bench-cluster bench-cluster-quick \
-	test-chaos-shards bench-shards bench-shards-quick \
+	test-chaos-shards test-operator bench-shards bench-shards-quick \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick test-coverage \
 	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages verify fix clean
 
@@ -36,6 +36,9 @@ test-chaos:         ## inject random faults into a cluster and check all respons
 	  -Djunit.jupiter.execution.timeout.default=24h
 test-chaos-shards:  ## the same on five nodes, while shards split, merge and move: SECONDS=600 SEED=n
 	$(MAKE) test-chaos CHAOS=ShardsIT
+test-operator:      ## run all scenarios of the Kubernetes operator against a real API server; see docs/hacking.md
+	$(MVN) -q verify -pl deploy/operator/tests -am -Dtest=none -Dit.test='io/raftkv/operator/**/*IT' \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Draftkv.operator.all=true
 soak:               ## test random power losses and kills for longer; a failure prints its seed
 	$(MVN) -q verify -pl adapters-storage,bootstrap -am -Dtest=PowerLossTest -Dit.test=KillLoopIT \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \

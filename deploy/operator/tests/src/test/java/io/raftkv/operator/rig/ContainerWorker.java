@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Starts and restarts one container of a pod, and knows its status. Not thread-safe. */
 final class ContainerWorker {
-  /** The pauses before restarts, in seconds. The kubelet's own pauses grow to five minutes. */
+  /**
+   * The pauses before restarts, in seconds. They begin anew after a run that was ready. The real
+   * kubelet's pauses grow to five minutes, and begin anew after a run of ten minutes.
+   */
   private static final int[] BACK_OFF = {0, 5, 10, 20};
 
   private final Machine machine;
@@ -29,6 +32,7 @@ final class ContainerWorker {
   private ContainerStateWaiting waiting;
   private boolean finished;
   private int runs;
+  private int crashes;
   private long notBefore = System.nanoTime();
 
   ContainerWorker(Machine machine, Pod pod, String name, Path folder, boolean init) {
@@ -51,6 +55,7 @@ final class ContainerWorker {
     }
     beforeLast = last;
     last = run.outcome();
+    crashes = run.wasReady() ? 0 : crashes + 1;
     run = null;
     int code = last.getExitCode();
     note("ended with " + code);
@@ -59,7 +64,7 @@ final class ContainerWorker {
         pod.isMarkedForDeletion()
             || policy.equals("Never")
             || (code == 0 && (init || policy.equals("OnFailure")));
-    int pause = BACK_OFF[Math.min(runs, BACK_OFF.length) - 1];
+    int pause = BACK_OFF[Math.min(crashes, BACK_OFF.length - 1)];
     notBefore = System.nanoTime() + Duration.ofSeconds(pause).toNanos();
     waiting = waiting("CrashLoopBackOff", "back-off " + pause + "s restarting failed container");
   }

@@ -82,8 +82,8 @@ final class Images {
             "MALLOC_ARENA_MAX",
             "2",
             "PATH",
-            PATH,
-            "JAVA_TOOL_OPTIONS",
+            "/opt/raftkv-operator/bin:" + PATH,
+            "RAFTKV_OPERATOR_OPTS",
             SMALL_JVM));
   }
 }

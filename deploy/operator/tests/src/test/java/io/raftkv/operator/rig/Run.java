@@ -30,6 +30,7 @@ final class Run {
   private final AtomicBoolean stopping = new AtomicBoolean();
   private volatile boolean started;
   private volatile boolean ready;
+  private volatile boolean wasReady;
 
   Run(
       Pod pod,
@@ -73,7 +74,14 @@ final class Run {
     if (container.getReadinessProbe() == null) {
       ready = true;
     } else {
-      repeat(container.getReadinessProbe(), success -> ready = success);
+      repeat(
+          container.getReadinessProbe(),
+          success -> {
+            ready = success;
+            if (success) {
+              wasReady = true;
+            }
+          });
     }
     if (container.getLivenessProbe() != null) {
       repeat(
@@ -189,6 +197,11 @@ final class Run {
 
   boolean isReady() {
     return ready;
+  }
+
+  /** Returns whether a readiness probe has ever succeeded. */
+  boolean wasReady() {
+    return wasReady;
   }
 
   String image() {

@@ -1,0 +1,218 @@
+package io.raftkv.operator.scenarios;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.raftkv.operator.rig.Await;
+import io.raftkv.operator.rig.Rig;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
+
+/** Further scenarios, each in its own namespace. One operator watches all namespaces. */
+@EnabledIfSystemProperty(
+    named = "raftkv.operator.all",
+    matches = "true",
+    disabledReason = "make test-operator runs these scenarios")
+final class OperatorScenariosIT {
+  @RegisterExtension static final Rig RIG = new Rig();
+
+  private static final AtomicInteger TESTS = new AtomicInteger();
+
+  private final Cluster cluster = new Cluster(RIG, "test" + TESTS.incrementAndGet());
+
+  @BeforeAll
+  static void installTheOperator() throws IOException {
+    Operator.install(RIG);
+  }
+
+  @BeforeEach
+  void createNamespace(TestInfo test) {
+    RIG.step(test.getDisplayName() + " in " + cluster.namespace());
+    RIG.createNamespace(cluster.namespace());
+  }
+
+  @AfterEach
+  void deleteNamespace() {
+    RIG.client().namespaces().withName(cluster.namespace()).delete();
+    Await.until(Rig.PATIENCE, "the end of all pods", () -> cluster.pods().isEmpty());
+  }
+
+  @Test
+  void renewsTheCertificateWithoutARestart() throws IOException {
+    cluster.create("tls: {enabled: true, validity: 60s, renewBefore: 40s}");
+    cluster.awaitSettled(3);
+    int starts = RIG.starts().size();
+    try (StoreClient client = cluster.connect("");
+        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+      String pem = Objects.requireNonNull(cluster.secret("store-tls").get("tls.crt"));
+      var first = (X509Certificate) StoreClient.certificates(pem).getFirst();
+      Instant end = first.getNotAfter().toInstant();
+      Await.until(Rig.PATIENCE, "the certificate's end", () -> Instant.now().isAfter(end));
+      // This client has had no session yet, so it checks the certificate that is served now.
+      assertEquals(201, client.send("PUT", "/keys/late", "served").statusCode());
+      steady.assertServed();
+      assertTrue(
+          Instant.parse(cluster.awaitSettled(3).path("certificateExpiresAt").asText())
+              .isAfter(end));
+    }
+    assertEquals(starts, RIG.starts().size(), "starts of containers");
+  }
+
+  @Test
+  void growsVolumes() throws IOException {
+    cluster.create("replicas: 1\nstorage: {size: 1Gi}");
+    cluster.awaitSettled(1);
+    cluster.edit("storage: {size: 2Gi}");
+    cluster.awaitSettled(1);
+    assertEquals(List.of(Map.of("storage", new Quantity("2Gi"))), capacities());
+  }
+
+  @Test
+  void reportsAStorageClassThatCannotGrow() throws IOException {
+    cluster.create("replicas: 1\nstorage: {size: 1Gi, storageClass: " + Rig.FIXED_CLASS + "}");
+    cluster.awaitSettled(1);
+    cluster.edit("storage: {size: 2Gi}");
+    JsonNode status =
+        cluster.resource().awaitCause("Degraded", true, "ClaimCannotGrow: .*storage ?class");
+    assertTrue(Resource.is(status, "Ready", true), status.toString());
+    assertEquals(List.of(Map.of("storage", new Quantity("1Gi"))), capacities());
+  }
+
+  private List<Map<String, Quantity>> capacities() {
+    return cluster.claims().stream().map(claim -> claim.getStatus().getCapacity()).toList();
+  }
+
+  @Test
+  void aBadImageStopsOneNodeUntilTheVersionIsSetBack() throws IOException {
+    cluster.create("replicas: 3");
+    cluster.awaitSettled(3);
+    try (SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+      cluster.edit("version: 9.9.9");
+      JsonNode status =
+          cluster.resource().awaitCause("Degraded", true, "ImagePullFailed: .*raftkv:9\\.9\\.9");
+      assertEquals(Rig.VERSION, status.path("version").asText());
+      steady.assertServed();
+      assertEquals(2, cluster.pods().stream().filter(Rig::isReady).count());
+      cluster.edit("version: " + Rig.VERSION);
+      cluster.awaitSettled(3);
+      steady.assertServed();
+    }
+  }
+
+  @Test
+  void aFailedRestoreLeavesTheDataAlone() throws IOException {
+    cluster.create("replicas: 1\nbackup: {existingClaim: backups}");
+    cluster.awaitSettled(1);
+    try (StoreClient reader = cluster.connect("");
+        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+      cluster.edit("restore: {from: /backups/missing.rkv}");
+      JsonNode status =
+          cluster.resource().awaitCause("Degraded", true, "RestoreFailed: .*missing\\.rkv");
+      assertTrue(Resource.is(status, "Ready", true), status.toString());
+      cluster.edit("restore: {from: ''}");
+      assertEquals("", cluster.awaitSettled(1).path("restoredFrom").asText(""));
+      steady.assertServed();
+      SteadyClient.assertKept(reader, 1, steady.written());
+    }
+  }
+
+  @Test
+  void reportsALostQuorumAndLeavesTheWayOutToARestore() throws IOException {
+    cluster.create("backup: {existingClaim: backups}");
+    cluster.awaitSettled(3);
+    try (StoreClient client = cluster.connect("")) {
+      assertEquals(201, client.answer("PUT", "/keys/precious", "saved").statusCode());
+      String backup = cluster.takeBackup("now");
+      var claims = cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList();
+      RIG.faults().damageVolume(cluster.pods().get(0));
+      RIG.faults().wipeVolume(cluster.pods().get(1));
+      cluster.resource().awaitCause("Ready", false, "Quorum");
+      Await.until(
+          Rig.PATIENCE,
+          "repeated crashes of the damaged node",
+          () ->
+              cluster.pods().getFirst().getStatus().getContainerStatuses().stream()
+                  .anyMatch(container -> container.getRestartCount() >= 3));
+      assertEquals(
+          claims,
+          cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList(),
+          "without a quorum, the operator must delete no volume");
+      cluster.edit("restore: {from: '" + backup + "'}");
+      cluster.awaitSettled(3);
+      assertEquals("saved", client.answer("GET", "/keys/precious", "").body());
+    }
+  }
+
+  @Test
+  void aUserGetsASecretChangesItsRoleAndIsDeleted() throws IOException {
+    Resource user = new Resource(RIG, "RaftKVUser", cluster.namespace(), "ann");
+    user.create("{cluster: store, role: read, scopes: [a-], secretName: access}");
+    user.awaitCause("Ready", false, "store");
+    cluster.create("replicas: 1\ntls: {enabled: true}\nauth: {enabled: true}");
+    cluster.awaitSettled(1);
+    user.await("a ready user", status -> Resource.is(status, "Ready", true));
+    Map<String, String> secret = cluster.secret("access");
+    assertEquals("ann", secret.get("username"));
+    try (StoreClient ann = StoreClient.ofUser(RIG, secret);
+        StoreClient anonymous = cluster.connect("");
+        StoreClient admin = cluster.connectAsAdmin()) {
+      String login = Cluster.login("ann", Objects.requireNonNull(secret.get("password")));
+      assertEquals(200, anonymous.answer("POST", "/auth/login", login).statusCode());
+      assertEquals(404, ann.answer("GET", "/keys/a-1", "").statusCode());
+      assertEquals(403, ann.answer("PUT", "/keys/a-1", "x").statusCode());
+
+      user.edit("role: write");
+      user.await("the new role", status -> Resource.is(status, "Ready", true));
+      assertEquals(201, ann.answer("PUT", "/keys/a-1", "x").statusCode());
+      assertEquals(403, ann.answer("PUT", "/keys/b-1", "x").statusCode());
+
+      user.delete();
+      Await.until(Rig.PATIENCE, "the resource's end", () -> user.get().isMissingNode());
+      assertEquals(401, ann.answer("GET", "/keys/a-1", "").statusCode());
+      assertFalse(admin.json("GET", "/auth/users", "").toString().contains("\"ann\""));
+      Await.until(
+          Rig.PATIENCE,
+          "the secret's end",
+          () -> RIG.secret(cluster.namespace(), "access").isEmpty());
+    }
+  }
+
+  @Test
+  void theApiServerRefusesInvalidResources() throws IOException {
+    Resource resource = cluster.resource();
+    assertRefused("spec.version", () -> resource.create("replicas: 3"));
+    cluster.create("paused: true\nstorage: {size: 2Gi}");
+    assertRefused("spec.replicas", () -> resource.edit("replicas: 0"));
+    assertRefused("unknown field", () -> resource.edit("replikas: 5"));
+    assertRefused("cannot shrink", () -> resource.edit("storage: {size: 1Gi}"));
+    assertRefused("auth.enabled", () -> resource.edit("users: [{name: ann}]"));
+    assertRefused("renewBefore", () -> resource.edit("tls: {validity: 1h, renewBefore: 2h}"));
+    assertRefused("existingClaim", () -> resource.edit("restore: {from: /backups}"));
+    Resource admin = new Resource(RIG, "RaftKVUser", cluster.namespace(), "admin");
+    assertRefused("belongs to the operator", () -> admin.create("cluster: store"));
+  }
+
+  private static void assertRefused(String cause, Executable request) {
+    String message =
+        assertThrows(KubernetesClientException.class, request).getStatus().getMessage();
+    assertTrue(message.contains(cause), message);
+  }
+}
