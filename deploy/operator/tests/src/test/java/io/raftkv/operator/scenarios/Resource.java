@@ -54,7 +54,7 @@ record Resource(Rig rig, String kind, String namespace, String name) {
   }
 
   void delete() {
-    rig.client().raw(collection() + "/" + name, "DELETE", null);
+    rig.client().raw(collection() + "/" + name, "DELETE", "{}");
   }
 
   /** Returns the whole resource, or a missing node if it does not exist. */
