@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc;
 
+import io.raftkv.application.api.Backups;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -80,7 +81,7 @@ final class ServedCalls implements AutoCloseable {
                 access.sessions(),
                 access.accounts(),
                 access.roles(),
-                new LogSnapshots(log),
+                new LogSnapshots(log), Backups.NONE,
                 new Node(),
                 cluster,
                 shards,

@@ -60,6 +60,7 @@ public final class ServedStore implements AutoCloseable {
   public final ScriptedLog log;
   public final ScriptedCluster cluster = new ScriptedCluster();
   public final ScriptedShards shards = new ScriptedShards();
+  public final ScriptedBackups backups = new ScriptedBackups();
   public final HttpOptions options;
   public final HttpEndpoint endpoint;
   public final Queue<String> observed = new ConcurrentLinkedQueue<>();
@@ -177,7 +178,7 @@ public final class ServedStore implements AutoCloseable {
             useCases.sessions(),
             useCases.accounts(),
             useCases.roles(),
-            new LogSnapshots(log),
+            new LogSnapshots(log), backups,
             new Node(store),
             cluster,
             shards,

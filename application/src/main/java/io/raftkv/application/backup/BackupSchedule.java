@@ -1,5 +1,13 @@
 package io.raftkv.application.backup;
 
+import java.util.stream.Stream;
+import java.util.function.Function;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.Queue;
+import java.util.Objects;
+import java.util.Comparator;
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.port.BackupObserver;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -20,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * reach the place. If each node has a folder of its own, each folder gets its own backups.
  *
  * <p>A node without a quorum waits longest, because its backup may lack acknowledged writes. It
- * takes one only if that has more in it than all others. Not thread-safe.
+ * takes one only if that has more in it than all others. One thread runs the schedule; any thread may call the methods of {@link Backups}.
  */
-public final class BackupSchedule {
+public final class BackupSchedule implements Backups {
   private static final int SHARE = 10;
   private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
 
@@ -31,6 +39,10 @@ public final class BackupSchedule {
   private final InstantSource clock;
   private final BooleanSupplier leads;
   private final BackupObserver observer;
+  private final Function<IOException, String> reasons;
+  private final Queue<CompletableFuture<State>> requests = new ConcurrentLinkedQueue<>();
+  private volatile @Nullable Stored newest;
+  private volatile @Nullable String failure;
   private final Duration pause;
   private final Duration patience;
   private @Nullable Instant began;
@@ -42,13 +54,15 @@ public final class BackupSchedule {
    *
    * @param every the greatest age of the newest backup
    * @param leads whether this node leads, and therefore acts first
+   * @param reasons describes a fault of the place for people
    */
   public BackupSchedule(
       StoreBackups backups,
       Duration every,
       InstantSource clock,
       BooleanSupplier leads,
-      BackupObserver observer) {
+      BackupObserver observer, Function<IOException, String> reasons) {
+ this.reasons = reasons;
     this.backups = backups;
     this.every = every;
     this.clock = clock;
@@ -63,13 +77,64 @@ public final class BackupSchedule {
     return one.compareTo(other) < 0 ? one : other;
   }
 
+  @Override
+  public State state() {
+    return new State(backups.place(), newest, failure);
+  }
+
+  @Override
+  public CompletableFuture<State> takeNow() {
+    CompletableFuture<State> request = new CompletableFuture<>();
+    requests.add(request);
+    return request;
+  }
+
+  /** Answers all waiting calls of {@link #takeNow} with this failure. */
+  public void refuseRequests(String why) {
+    waiting().forEach(request -> request.complete(new State(backups.place(), newest, why)));
+  }
+
+  private List<CompletableFuture<State>> waiting() {
+    return Stream.generate(requests::poll).takeWhile(Objects::nonNull).toList();
+  }
+
+  private void takeRequested() {
+    List<CompletableFuture<State>> waiting = waiting();
+    if (waiting.isEmpty()) {
+      return;
+    }
+    try {
+      take(true);
+    } catch (IOException e) {
+      failed(e);
+    } catch (RuntimeException fault) {
+      waiting.forEach(request -> request.completeExceptionally(fault));
+      throw fault;
+    }
+    waiting.forEach(request -> request.complete(state()));
+  }
+
+  private void failed(IOException fault) {
+    failure = reasons.apply(fault);
+    observer.failed(fault);
+  }
+
+  private static Stored stored(ArchiveName name) {
+    return new Stored(name.text(), name.takenAt().toEpochMilli());
+  }
+
   /**
-   * Takes a backup if one is due. Call this method at regular intervals. Blocks for as long as a
+   * Takes a backup if one is due or requested. Call this method at regular intervals. Blocks for as long as a
    * backup takes.
    *
    * @param hasQuorum whether the node is ready, and so can confirm that its state is current
    */
   public void takeIfDue(boolean hasQuorum) {
+    if (hasQuorum) {
+      takeRequested();
+    } else {
+      refuseRequests("the node has no leader, so a backup might lack acknowledged writes");
+    }
     Instant now = clock.instant();
     if (began == null || began.isAfter(now)) {
       began = now;
@@ -85,11 +150,12 @@ public final class BackupSchedule {
       Instant due = due(backups.list(), now, began, hasQuorum);
       if (!now.isBefore(due)) {
         take(hasQuorum);
-      } else if (due.isBefore(next)) {
-        next = due;
+      } else {
+        failure = null;
+        next = due.isBefore(next) ? due : next;
       }
     } catch (IOException e) {
-      observer.failed(e);
+      failed(e);
     }
   }
 
@@ -98,21 +164,26 @@ public final class BackupSchedule {
         !hasQuorum ? patience.multipliedBy(2) : leads.getAsBoolean() ? Duration.ZERO : patience;
     // Backups that a wrong clock has dated ahead are ignored: they would suspend the schedule.
     Instant end = now.plus(shorter(every, ArchiveName.CLOCKS_APART));
-    Optional<Instant> newest =
+    Optional<ArchiveName> latest =
         archives.stream()
-            .map(ArchiveName::takenAt)
-            .filter(taken -> taken.isBefore(end))
-            .max(Instant::compareTo);
-    observer.found(newest, archives.size());
-    return newest.map(taken -> taken.plus(every)).orElse(since).plus(grace);
+            .filter(name -> name.takenAt().isBefore(end))
+            .max(Comparator.comparing(ArchiveName::takenAt).thenComparing(ArchiveName.BY_AGE));
+    newest = latest.map(BackupSchedule::stored).orElse(null);
+    observer.found(latest.map(ArchiveName::takenAt), archives.size());
+    return latest.map(ArchiveName::takenAt).map(taken -> taken.plus(every)).orElse(since).plus(grace);
   }
 
   private void take(boolean hasQuorum) throws IOException {
     Instant start = clock.instant();
     switch (backups.take(!hasQuorum, observer::advanced)) {
-      case StoreBackups.Result.Refused(String why) -> observer.refused(why);
+      case StoreBackups.Result.Refused(String why) -> {
+ failure = why;
+ observer.refused(why);
+}
       case StoreBackups.Result.Unneeded _ -> {}
       case StoreBackups.Result.Kept(ArchiveName name, long bytes) -> {
+        newest = stored(name);
+        failure = null;
         observer.kept(name.text(), bytes, Duration.between(start, clock.instant()));
         if (!name.hasQuorum()) {
           return; // it replaces no other backup

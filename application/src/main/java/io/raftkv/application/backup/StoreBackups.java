@@ -104,6 +104,11 @@ public final class StoreBackups {
         .toList();
   }
 
+  /** Returns the folder or bucket, for messages. */
+  String place() {
+    return place.describe();
+  }
+
   /**
    * Takes a backup of everything that was acknowledged before the call, and reads it back. Blocks.
    *

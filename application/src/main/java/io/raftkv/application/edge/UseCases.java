@@ -1,5 +1,6 @@
 package io.raftkv.application.edge;
 
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
@@ -26,6 +27,7 @@ public record UseCases(
     Accounts accounts,
     Roles roles,
     Snapshots snapshots,
+    Backups backups,
     NodeInspection node,
     Cluster cluster,
     Shards shards,

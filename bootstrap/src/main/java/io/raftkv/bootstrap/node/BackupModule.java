@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.bootstrap.fault.IoReason;
 import dagger.Module;
 import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -70,6 +71,6 @@ final class BackupModule {
             every,
             clock,
             () -> cluster.leadership().isLeader(),
-            new BackupJournal(place.describe(), meters.get())));
+            new BackupJournal(place.describe(), meters.get()), IoReason::of));
   }
 }

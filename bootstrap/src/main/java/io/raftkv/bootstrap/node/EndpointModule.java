@@ -1,5 +1,7 @@
 package io.raftkv.bootstrap.node;
 
+import io.raftkv.application.backup.BackupSchedule;
+import io.raftkv.application.api.Backups;
 import dagger.Binds;
 import dagger.Module;
 import dagger.Provides;
@@ -72,6 +74,7 @@ interface EndpointModule {
       Accounts accounts,
       Roles roles,
       Snapshots snapshots,
+      Optional<BackupSchedule> schedule,
       NodeState node,
       Cluster cluster,
       Shards shards,
@@ -82,6 +85,7 @@ interface EndpointModule {
         accounts,
         roles,
         snapshots,
+        schedule.isPresent() ? schedule.get() : Backups.NONE,
         node,
         cluster,
         shards,

@@ -184,6 +184,8 @@ final class Ticks {
     NodeStatus.NotReady why = status.status().notReady();
     if (why == null || why.code().equals(NodeState.NO_LEADER)) {
       due.takeIfDue(why == null);
+    } else {
+      due.refuseRequests("the node is not ready (" + why.code() + ")");
     }
   }
 

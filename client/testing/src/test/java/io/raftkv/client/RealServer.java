@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import io.raftkv.application.api.Backups;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcOptions;
 import io.raftkv.adapters.grpc.GrpcTls;
@@ -84,7 +85,7 @@ final class RealServer implements AutoCloseable {
             access.sessions(),
             access.accounts(),
             access.roles(),
-            new LogSnapshots(log),
+            new LogSnapshots(log), Backups.NONE,
             new Node(),
             cluster,
             shards,

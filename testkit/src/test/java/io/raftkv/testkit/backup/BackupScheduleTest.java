@@ -63,7 +63,7 @@ final class BackupScheduleTest {
               new KeepRule(3, 0),
               () -> now,
               new StoreIdentity(() -> storeId, BackupScheduleTest.this::name));
-      schedule = new BackupSchedule(backups, HOUR, () -> now, () -> this.leads, this);
+      schedule = new BackupSchedule(backups, HOUR, () -> now, () -> this.leads, this, IOException::toString);
     }
 
     @Override
@@ -148,6 +148,34 @@ final class BackupScheduleTest {
         node.schedule.takeIfDue(behind == null);
       }
     }
+  }
+
+  @Test
+  void requestedBackupIsTakenThoughNoneIsDue() {
+    Node node = new Node(place, true);
+    pass(Duration.ofMinutes(2), node);
+    var first = node.schedule.takeNow();
+    var second = node.schedule.takeNow();
+    pass(Duration.ofMinutes(1), node);
+    assertEquals(2, place.names().size());
+    assertEquals(first.join(), second.join());
+    assertTrue(String.valueOf(first.join().newest()).contains("-r2-"), first.join()::toString);
+    assertEquals(null, first.join().failure());
+  }
+
+  @Test
+  void requestedBackupTellsWhyItFailed() {
+    Node node = new Node(place, true);
+    var withoutQuorum = node.schedule.takeNow();
+    node.schedule.takeIfDue(false);
+    assertTrue(String.valueOf(withoutQuorum.join().failure()).contains("no leader"));
+    place.broken(true);
+    var broken = node.schedule.takeNow();
+    pass(Duration.ofMinutes(1), node);
+    assertTrue(String.valueOf(broken.join().failure()).contains("IOException"));
+    place.broken(false);
+    pass(Duration.ofMinutes(10), node);
+    assertEquals(null, node.schedule.state().failure());
   }
 
   @Test

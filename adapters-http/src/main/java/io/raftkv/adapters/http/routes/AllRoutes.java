@@ -33,6 +33,7 @@ public final class AllRoutes {
       addConsole(routes, new ConsoleRoutes());
     }
     addAdmin(routes, new AdminRoutes(useCases.snapshots()));
+    addStoredBackups(routes, new StoredBackupRoutes(useCases.backups()));
     addCluster(routes, useCases.cluster(), useCases.node());
     new ShardRoutes(useCases.shards()).addTo(routes);
     AuthRoutes.addTo(routes, useCases);
@@ -228,6 +229,12 @@ public final class AllRoutes {
         .add(
             Route.at("/ui/{file}")
                 .on(Methods.GET, Rule.PUBLIC, "get a file of the web console", console::file));
+  }
+
+  private static void addStoredBackups(Routes routes, StoredBackupRoutes backups) {
+    routes.add(Route.at("/admin/backups").lasting()
+      .on(Methods.GET, Rule.COPY_STATE, "get the newest backup in the place for backups", backups::get)
+      .on(Methods.POST, Rule.COPY_STATE, "store a backup in the place for backups now", backups::take));
   }
 
   private static void addAdmin(Routes routes, AdminRoutes admin) {

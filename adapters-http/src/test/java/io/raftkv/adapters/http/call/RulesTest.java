@@ -58,6 +58,8 @@ final class RulesTest extends LockedTestCase {
       ADMIN  GET /admin/backup
       ADMIN  POST /admin/compact
       ADMIN  POST /admin/revision
+      ADMIN  GET /admin/backups
+      ADMIN  POST /admin/backups
       READ   GET /cluster/nodes
       READ   GET /cluster/leader
       READ   GET /cluster/leadership

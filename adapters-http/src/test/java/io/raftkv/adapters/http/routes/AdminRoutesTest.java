@@ -1,5 +1,6 @@
 package io.raftkv.adapters.http.routes;
 
+import io.raftkv.application.api.Backups;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -94,6 +95,20 @@ final class AdminRoutesTest extends HttpTestCase {
 
   private boolean allClosed() {
     return opened.stream().allMatch(source -> source.closed);
+  }
+
+  @Test
+  void storedBackupsAreShownAndTaken() throws IOException {
+    String body = "{\"place\":\"/backups\",\"newest\":\"a.rkv\",\"taken_at\":\"1970-01-01T00:00:01Z\"}\n";
+    assertEquals(body, get("/admin/backups").text());
+    RawHttp.Response taken = post("/admin/backups", "");
+    assertEquals(201, taken.status());
+    assertEquals(body, taken.text());
+    server.backups.answer = new Backups.State("/backups", null, "no room");
+    assertError(500, "backup_failed", post("/admin/backups", ""));
+    assertEquals("{\"place\":\"/backups\",\"failure\":\"no room\"}\n", get("/admin/backups").text());
+    server.backups.answer = Backups.NONE.state();
+    assertError(409, "no_backup_place", post("/admin/backups", ""));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc.etcd;
 
+import io.raftkv.application.api.Backups;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.adapters.grpc.GrpcTls;
@@ -74,7 +75,7 @@ final class ServedEtcd implements AutoCloseable {
                 access.sessions(),
                 access.accounts(),
                 access.roles(),
-                new LogSnapshots(log),
+                new LogSnapshots(log), Backups.NONE,
                 new Node(),
                 cluster,
                 Shards.ALONE,

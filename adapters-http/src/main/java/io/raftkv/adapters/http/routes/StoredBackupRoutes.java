@@ -1,0 +1,59 @@
+package io.raftkv.adapters.http.routes;
+
+import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.application.api.Backups;
+import java.time.Instant;
+
+/** Routes of {@code /admin/backups}, for the backups in the place of {@code backup.to}. */
+final class StoredBackupRoutes {
+  private final Backups backups;
+
+  StoredBackupRoutes(Backups backups) {
+    this.backups = backups;
+  }
+
+  void get(Call call) {
+    answer(call, 200, backups.state());
+  }
+
+  void take(Call call) {
+    call.body(unwanted -> call.await(backups.takeNow(), state -> taken(call, state)));
+  }
+
+  private static void taken(Call call, Backups.State state) {
+    if (state.place().isEmpty()) {
+      call.fail(
+          new RequestFault(
+              409,
+              "no_backup_place",
+              "this node has no place for backups; set backup.to, or download a backup by GET"
+                  + " /admin/backup"));
+    } else if (state.failure() != null) {
+      call.fail(
+          new RequestFault(
+              500,
+              "backup_failed",
+              "the backup to " + state.place() + " failed: " + state.failure()));
+    } else {
+      answer(call, 201, state);
+    }
+  }
+
+  private static void answer(Call call, int status, Backups.State state) {
+    call.json(
+        status,
+        json -> {
+          json.writeStringField("place", state.place());
+          Backups.Stored newest = state.newest();
+          if (newest != null) {
+            json.writeStringField("newest", newest.name());
+            json.writeStringField(
+                "taken_at", Instant.ofEpochMilli(newest.takenAtMillis()).toString());
+          }
+          if (state.failure() != null) {
+            json.writeStringField("failure", state.failure());
+          }
+        });
+  }
+}

@@ -1,0 +1,21 @@
+package io.raftkv.adapters.http;
+
+import io.raftkv.application.api.Backups;
+import java.util.concurrent.CompletableFuture;
+
+/** Backups whose state the test sets. */
+public final class ScriptedBackups implements Backups {
+  public volatile State answer = new State("/backups", new Stored("a.rkv", 1000), null);
+
+  ScriptedBackups() {}
+
+  @Override
+  public State state() {
+    return answer;
+  }
+
+  @Override
+  public CompletableFuture<State> takeNow() {
+    return CompletableFuture.completedFuture(answer);
+  }
+}
