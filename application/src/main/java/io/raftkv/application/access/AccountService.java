@@ -293,7 +293,7 @@ public final class AccountService implements Accounts {
     if (invalid != null) {
       return CompletableFuture.completedFuture(invalid);
     }
-    String text = KeyText.fresh(random);
+    String text = wanted.text() == null ? KeyText.fresh(random) : wanted.text();
     long now = clock.millis();
     Duration timeToLive = wanted.timeToLive();
     ApiKey key =
@@ -327,6 +327,9 @@ public final class AccountService implements Accounts {
     if (wanted.name().getBytes(StandardCharsets.UTF_8).length > ApiKey.NAME_BYTES_MAX) {
       return new AccountReply.Invalid<>(
           "invalid_name", "a name has at most " + ApiKey.NAME_BYTES_MAX + " bytes");
+    }
+    if (wanted.text() != null && !KeyText.hasForm(wanted.text())) {
+      return new AccountReply.Invalid<>("invalid_api_key", "key is rftkv_ and 32 random bytes in base64url; leave it out for a new one");
     }
     return invalid(wanted.role(), wanted.scope());
   }

@@ -22,6 +22,11 @@ final class KeyText {
         + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
   }
 
+  /** Returns whether {@link #fresh} could have returned the text. */
+  static boolean hasForm(String text) {
+    return text.matches(Credentials.API_KEY_START + "[A-Za-z0-9_-]{43}");
+  }
+
   /**
    * Returns the hash that is stored in place of the text. A plain hash is enough: a text from
    * {@link #fresh} has 256 random bits, so nobody can find it by trying.

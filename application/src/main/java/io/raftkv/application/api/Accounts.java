@@ -37,8 +37,20 @@ public interface Accounts {
    * The properties of a new API key.
    *
    * @param timeToLive the time until the key expires; null if it never expires
+   * @param text the text of a key that the caller already has; null to draw a new one
    */
-  record NewKey(String name, Role role, Scope scope, @Nullable Duration timeToLive) {}
+  record NewKey(String name, Role role, Scope scope, @Nullable Duration timeToLive, @Nullable String text) {
+    /** Creates the properties of a key with a new text. */
+    public NewKey(String name, Role role, Scope scope, @Nullable Duration timeToLive) {
+      this(name, role, scope, timeToLive, null);
+    }
+
+    /** Leaves out the text, which must not appear in logs. */
+    @Override
+    public String toString() {
+      return "NewKey[" + role + "]";
+    }
+  }
 
   /** A new API key with its text, which is returned only this once. */
   record IssuedKey(String text, ApiKey key) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** Routes of {@code /auth/api-keys}, for the keys that programs use as credentials. */
 final class ApiKeyRoutes {
   private static final String EXPIRES_IN = "expires_in";
-  private static final Set<String> KEY_FIELDS = Set.of("name", "role", EXPIRES_IN, "scopes");
+  private static final Set<String> KEY_FIELDS = Set.of("name", "role", EXPIRES_IN, "scopes", "key");
 
   /** The approximate size of an API key as JSON, without its scopes. */
   private static final int KEY_BYTES = 2048;
@@ -74,7 +74,7 @@ final class ApiKeyRoutes {
                   name == null ? "" : name,
                   AccountJson.role(body),
                   AccountJson.scope(body, call.options().maxKeyBytes()),
-                  expiresIn(body));
+                  expiresIn(body), Requests.text(body, "key"));
           AccountAnswers.await(
               call,
               accounts.addKey(call.knownCaller(), key),

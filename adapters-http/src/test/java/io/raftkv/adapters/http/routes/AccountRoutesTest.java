@@ -24,6 +24,16 @@ final class AccountRoutesTest extends LockedTestCase {
   private static final String KEYS = "/auth/api-keys";
 
   @Test
+  void keyCanHaveAGivenText() throws IOException {
+    String text = "rftkv_" + "k".repeat(43);
+    String body = "{\"role\":\"read\",\"key\":\"" + text + "\"}";
+    assertEquals(text, json(send("POST", KEYS, body, AS_ADMIN)).get("key").asText());
+    assertEquals(200, get("/auth/me", "X-API-Key: " + text).status());
+    assertError(409, "api_key_taken", send("POST", KEYS, body, AS_ADMIN));
+    assertError(400, "invalid_api_key", send("POST", KEYS, body.replace("kkk", ""), AS_ADMIN));
+  }
+
+  @Test
   void loginReturnsATokenAndTheUser() throws IOException {
     user("ann", Role.WRITE, Scope.ALL);
     RawHttp.Response session =
