@@ -1,6 +1,5 @@
 package io.raftkv.adapters.grpc;
 
-import io.raftkv.application.api.Backups;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -8,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeInspection;
@@ -81,7 +81,8 @@ final class ServedCalls implements AutoCloseable {
                 access.sessions(),
                 access.accounts(),
                 access.roles(),
-                new LogSnapshots(log), Backups.NONE,
+                new LogSnapshots(log),
+                Backups.NONE,
                 new Node(),
                 cluster,
                 shards,

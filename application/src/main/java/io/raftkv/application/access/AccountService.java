@@ -329,7 +329,9 @@ public final class AccountService implements Accounts {
           "invalid_name", "a name has at most " + ApiKey.NAME_BYTES_MAX + " bytes");
     }
     if (wanted.text() != null && !KeyText.hasForm(wanted.text())) {
-      return new AccountReply.Invalid<>("invalid_api_key", "key is rftkv_ and 32 random bytes in base64url; leave it out for a new one");
+      return new AccountReply.Invalid<>(
+          "invalid_api_key",
+          "key is rftkv_ and 32 random bytes in base64url; leave it out for a new one");
     }
     return invalid(wanted.role(), wanted.scope());
   }

@@ -39,7 +39,8 @@ public interface Accounts {
    * @param timeToLive the time until the key expires; null if it never expires
    * @param text the text of a key that the caller already has; null to draw a new one
    */
-  record NewKey(String name, Role role, Scope scope, @Nullable Duration timeToLive, @Nullable String text) {
+  record NewKey(
+      String name, Role role, Scope scope, @Nullable Duration timeToLive, @Nullable String text) {
     /** Creates the properties of a key with a new text. */
     public NewKey(String name, Role role, Scope scope, @Nullable Duration timeToLive) {
       this(name, role, scope, timeToLive, null);

@@ -1,12 +1,5 @@
 package io.raftkv.application.backup;
 
-import java.util.stream.Stream;
-import java.util.function.Function;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.Queue;
-import java.util.Objects;
-import java.util.Comparator;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.port.BackupObserver;
 import java.io.IOException;
@@ -14,9 +7,16 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * reach the place. If each node has a folder of its own, each folder gets its own backups.
  *
  * <p>A node without a quorum waits longest, because its backup may lack acknowledged writes. It
- * takes one only if that has more in it than all others. One thread runs the schedule; any thread may call the methods of {@link Backups}.
+ * takes one only if that has more in it than all others. One thread runs the schedule; any thread
+ * may call the methods of {@link Backups}.
  */
 public final class BackupSchedule implements Backups {
   private static final int SHARE = 10;
@@ -61,8 +62,9 @@ public final class BackupSchedule implements Backups {
       Duration every,
       InstantSource clock,
       BooleanSupplier leads,
-      BackupObserver observer, Function<IOException, String> reasons) {
- this.reasons = reasons;
+      BackupObserver observer,
+      Function<IOException, String> reasons) {
+    this.reasons = reasons;
     this.backups = backups;
     this.every = every;
     this.clock = clock;
@@ -124,8 +126,8 @@ public final class BackupSchedule implements Backups {
   }
 
   /**
-   * Takes a backup if one is due or requested. Call this method at regular intervals. Blocks for as long as a
-   * backup takes.
+   * Takes a backup if one is due or requested. Call this method at regular intervals. Blocks for as
+   * long as a backup takes.
    *
    * @param hasQuorum whether the node is ready, and so can confirm that its state is current
    */
@@ -170,16 +172,20 @@ public final class BackupSchedule implements Backups {
             .max(Comparator.comparing(ArchiveName::takenAt).thenComparing(ArchiveName.BY_AGE));
     newest = latest.map(BackupSchedule::stored).orElse(null);
     observer.found(latest.map(ArchiveName::takenAt), archives.size());
-    return latest.map(ArchiveName::takenAt).map(taken -> taken.plus(every)).orElse(since).plus(grace);
+    return latest
+        .map(ArchiveName::takenAt)
+        .map(taken -> taken.plus(every))
+        .orElse(since)
+        .plus(grace);
   }
 
   private void take(boolean hasQuorum) throws IOException {
     Instant start = clock.instant();
     switch (backups.take(!hasQuorum, observer::advanced)) {
       case StoreBackups.Result.Refused(String why) -> {
- failure = why;
- observer.refused(why);
-}
+        failure = why;
+        observer.refused(why);
+      }
       case StoreBackups.Result.Unneeded _ -> {}
       case StoreBackups.Result.Kept(ArchiveName name, long bytes) -> {
         newest = stored(name);

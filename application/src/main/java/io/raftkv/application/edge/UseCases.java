@@ -1,7 +1,7 @@
 package io.raftkv.application.edge;
 
-import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Accounts;
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;

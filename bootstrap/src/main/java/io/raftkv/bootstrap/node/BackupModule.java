@@ -1,6 +1,5 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.bootstrap.fault.IoReason;
 import dagger.Module;
 import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -17,6 +16,7 @@ import io.raftkv.bootstrap.backup.BackupJournal;
 import io.raftkv.bootstrap.backup.VerifiedFormat;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.fault.IoReason;
 import io.raftkv.bootstrap.metrics.BackupMeters;
 import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Singleton;
@@ -71,6 +71,7 @@ final class BackupModule {
             every,
             clock,
             () -> cluster.leadership().isLeader(),
-            new BackupJournal(place.describe(), meters.get()), IoReason::of));
+            new BackupJournal(place.describe(), meters.get()),
+            IoReason::of));
   }
 }

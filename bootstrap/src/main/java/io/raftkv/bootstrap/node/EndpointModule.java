@@ -1,7 +1,5 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.application.backup.BackupSchedule;
-import io.raftkv.application.api.Backups;
 import dagger.Binds;
 import dagger.Module;
 import dagger.Provides;
@@ -15,12 +13,14 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.application.api.AccessControl;
 import io.raftkv.application.api.Accounts;
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.Roles;
 import io.raftkv.application.api.Sessions;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.Snapshots;
+import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.edge.Entrance;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;

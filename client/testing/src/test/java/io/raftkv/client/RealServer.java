@@ -1,9 +1,9 @@
 package io.raftkv.client;
 
-import io.raftkv.application.api.Backups;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcOptions;
 import io.raftkv.adapters.grpc.GrpcTls;
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
@@ -85,7 +85,8 @@ final class RealServer implements AutoCloseable {
             access.sessions(),
             access.accounts(),
             access.roles(),
-            new LogSnapshots(log), Backups.NONE,
+            new LogSnapshots(log),
+            Backups.NONE,
             new Node(),
             cluster,
             shards,

@@ -63,7 +63,9 @@ final class BackupScheduleTest {
               new KeepRule(3, 0),
               () -> now,
               new StoreIdentity(() -> storeId, BackupScheduleTest.this::name));
-      schedule = new BackupSchedule(backups, HOUR, () -> now, () -> this.leads, this, IOException::toString);
+      schedule =
+          new BackupSchedule(
+              backups, HOUR, () -> now, () -> this.leads, this, IOException::toString);
     }
 
     @Override

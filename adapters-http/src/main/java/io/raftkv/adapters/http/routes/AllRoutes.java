@@ -232,9 +232,19 @@ public final class AllRoutes {
   }
 
   private static void addStoredBackups(Routes routes, StoredBackupRoutes backups) {
-    routes.add(Route.at("/admin/backups").lasting()
-      .on(Methods.GET, Rule.COPY_STATE, "get the newest backup in the place for backups", backups::get)
-      .on(Methods.POST, Rule.COPY_STATE, "store a backup in the place for backups now", backups::take));
+    routes.add(
+        Route.at("/admin/backups")
+            .lasting()
+            .on(
+                Methods.GET,
+                Rule.COPY_STATE,
+                "get the newest backup in the place for backups",
+                backups::get)
+            .on(
+                Methods.POST,
+                Rule.COPY_STATE,
+                "store a backup in the place for backups now",
+                backups::take));
   }
 
   private static void addAdmin(Routes routes, AdminRoutes admin) {

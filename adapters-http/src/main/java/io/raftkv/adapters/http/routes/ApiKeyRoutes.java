@@ -74,7 +74,8 @@ final class ApiKeyRoutes {
                   name == null ? "" : name,
                   AccountJson.role(body),
                   AccountJson.scope(body, call.options().maxKeyBytes()),
-                  expiresIn(body), Requests.text(body, "key"));
+                  expiresIn(body),
+                  Requests.text(body, "key"));
           AccountAnswers.await(
               call,
               accounts.addKey(call.knownCaller(), key),

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.application.api.Backups;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -10,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Snapshot;
 import io.raftkv.application.api.SnapshotReply;
@@ -99,14 +99,16 @@ final class AdminRoutesTest extends HttpTestCase {
 
   @Test
   void storedBackupsAreShownAndTaken() throws IOException {
-    String body = "{\"place\":\"/backups\",\"newest\":\"a.rkv\",\"taken_at\":\"1970-01-01T00:00:01Z\"}\n";
+    String body =
+        "{\"place\":\"/backups\",\"newest\":\"a.rkv\",\"taken_at\":\"1970-01-01T00:00:01Z\"}\n";
     assertEquals(body, get("/admin/backups").text());
     RawHttp.Response taken = post("/admin/backups", "");
     assertEquals(201, taken.status());
     assertEquals(body, taken.text());
     server.backups.answer = new Backups.State("/backups", null, "no room");
     assertError(500, "backup_failed", post("/admin/backups", ""));
-    assertEquals("{\"place\":\"/backups\",\"failure\":\"no room\"}\n", get("/admin/backups").text());
+    assertEquals(
+        "{\"place\":\"/backups\",\"failure\":\"no room\"}\n", get("/admin/backups").text());
     server.backups.answer = Backups.NONE.state();
     assertError(409, "no_backup_place", post("/admin/backups", ""));
   }

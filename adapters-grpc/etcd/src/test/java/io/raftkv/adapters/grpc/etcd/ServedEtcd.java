@@ -1,9 +1,9 @@
 package io.raftkv.adapters.grpc.etcd;
 
-import io.raftkv.application.api.Backups;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.adapters.grpc.GrpcTls;
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
@@ -75,7 +75,8 @@ final class ServedEtcd implements AutoCloseable {
                 access.sessions(),
                 access.accounts(),
                 access.roles(),
-                new LogSnapshots(log), Backups.NONE,
+                new LogSnapshots(log),
+                Backups.NONE,
                 new Node(),
                 cluster,
                 Shards.ALONE,
