@@ -35,6 +35,7 @@
     <module>bootstrap/tools</module>
     <module>bootstrap</module>
     <module>benchmarks</module>
+    <module>deploy/operator</module>
     <module>deploy/operator/tests</module>
     <module>architecture-tests</module>
   </modules>

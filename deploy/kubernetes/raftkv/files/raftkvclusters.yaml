@@ -515,10 +515,6 @@ spec:
                       version:
                         description: The tag of the pod's image.
                         type: string
-                      lag:
-                        description: How many log entries the node lacks, if it is far behind.
-                        type: integer
-                        format: int64
                       message:
                         description: Why the node is not ready.
                         type: string

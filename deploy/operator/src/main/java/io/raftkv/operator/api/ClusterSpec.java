@@ -1,0 +1,106 @@
+package io.raftkv.operator.api;
+
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Toleration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A cluster as it should be. The file {@code raftkvclusters.yaml} describes each field. */
+public record ClusterSpec(
+    String version,
+    Image image,
+    int replicas,
+    Storage storage,
+    Resources resources,
+    Map<String, Object> config,
+    List<EnvVar> extraEnv,
+    Tls tls,
+    Auth auth,
+    List<User> users,
+    Backup backup,
+    Restore restore,
+    Encryption encryption,
+    Service service,
+    NetworkPolicy networkPolicy,
+    String antiAffinity,
+    Map<String, String> nodeSelector,
+    List<Toleration> tolerations,
+    String priorityClassName,
+    String serviceAccountName,
+    Map<String, String> podAnnotations,
+    Map<String, String> podLabels,
+    int minReadySeconds,
+    int preStopSeconds,
+    String replaceAfter,
+    boolean paused) {
+
+  /** The folder at which the pods mount the claim for backups. */
+  public static final String BACKUP_FOLDER = "/backups";
+
+  /** The image of the server, without its tag. */
+  public record Image(
+      String repository, String pullPolicy, List<LocalObjectReference> pullSecrets) {}
+
+  /** The volume of each node. */
+  public record Storage(String size, String storageClass, String whenDeleted) {}
+
+  /** The resources of each node. */
+  public record Resources(
+      @Nullable Map<String, Quantity> requests, @Nullable Map<String, Quantity> limits) {}
+
+  /** The settings of TLS, and of the operator's authority. */
+  public record Tls(
+      boolean enabled,
+      String existingSecret,
+      String validity,
+      @Nullable String renewBefore,
+      String authorityValidity,
+      List<String> extraHosts) {
+    /** Returns whether the operator issues the certificate. */
+    public boolean usesOwnAuthority() {
+      return enabled && existingSecret.isEmpty();
+    }
+  }
+
+  /** The settings of access control. */
+  public record Auth(boolean enabled, String existingSecret) {}
+
+  /** A user that becomes a {@link RaftKVUser}. */
+  public record User(
+      String name,
+      String role,
+      List<String> scopes,
+      String secretName,
+      String rotation,
+      String rotationGrace) {}
+
+  /** The settings of backups. */
+  public record Backup(
+      String to, String schedule, String existingSecret, String existingClaim, String trigger) {
+    /** Returns the folder or bucket; empty if the cluster takes no backups. */
+    public String place() {
+      return to.isEmpty() && !existingClaim.isEmpty() ? BACKUP_FOLDER : to;
+    }
+  }
+
+  /** The backup from which the data come. */
+  public record Restore(
+      String from, String store, String trigger, String existingSecret, String keepOldClaims) {
+    /** Returns a text that changes whenever another restore is wanted; empty if none is. */
+    public String request() {
+      return from.isEmpty() ? "" : String.join("\n", from, store, trigger);
+    }
+  }
+
+  /** The settings of encryption at rest. */
+  public record Encryption(boolean enabled, String existingSecret, String key) {}
+
+  /** The Service for clients. */
+  public record Service(String type, Map<String, String> annotations) {}
+
+  /** The NetworkPolicy of the nodes. */
+  public record NetworkPolicy(boolean enabled) {}
+}

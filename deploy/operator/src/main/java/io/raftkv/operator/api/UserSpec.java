@@ -1,0 +1,13 @@
+package io.raftkv.operator.api;
+
+import java.util.List;
+
+/** A user as it should be. The file {@code raftkvusers.yaml} describes each field. */
+public record UserSpec(
+    String cluster,
+    String username,
+    String role,
+    List<String> scopes,
+    String secretName,
+    String rotation,
+    String rotationGrace) {}

@@ -1,0 +1,19 @@
+package io.raftkv.operator.control;
+
+import io.raftkv.operator.plan.Problem;
+
+/** A problem that keeps the operator from looking at a cluster at all. */
+final class Blocked extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final Problem.Kind kind;
+
+  Blocked(Problem problem) {
+    super(problem.message());
+    kind = problem.kind();
+  }
+
+  Problem problem() {
+    return kind.because(String.valueOf(getMessage()));
+  }
+}

@@ -1,0 +1,175 @@
+package io.raftkv.operator.control;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.fabric8.kubernetes.api.model.Condition;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.api.config.informer.InformerEventSourceConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.EventSourceContext;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.javaoperatorsdk.operator.processing.event.source.EventSource;
+import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEventSource;
+import io.raftkv.operator.api.ClusterStatus;
+import io.raftkv.operator.api.RaftKVCluster;
+import io.raftkv.operator.plan.Problem;
+import io.raftkv.operator.shape.Names;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.apache.logging.log4j.Level;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The controller of {@link RaftKVCluster}. Changes of pods and claims wake it, and it asks the
+ * nodes at intervals.
+ */
+public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
+  private static final Logger LOG = LogManager.getLogger(ClusterReconciler.class);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration BLOCKED = Duration.ofSeconds(5);
+
+  private final StoreClients clients;
+  private final Cache<String, Memory> memories =
+      Caffeine.newBuilder().expireAfterAccess(Duration.ofMinutes(10)).build();
+
+  /** Creates the controller. */
+  public ClusterReconciler(StoreClients clients) {
+    this.clients = clients;
+  }
+
+  @Override
+  public List<EventSource<?, RaftKVCluster>> prepareEventSources(
+      EventSourceContext<RaftKVCluster> context) {
+    return List.of(watch(Pod.class, context), watch(PersistentVolumeClaim.class, context));
+  }
+
+  private static <T extends HasMetadata> EventSource<T, RaftKVCluster> watch(
+      Class<T> type, EventSourceContext<RaftKVCluster> context) {
+    return new InformerEventSource<>(
+        InformerEventSourceConfiguration.from(type, RaftKVCluster.class)
+            .withNamespacesInheritedFromController()
+            .withLabelSelector(Names.MANAGED_BY + "=" + Names.OPERATOR + "," + Names.INSTANCE)
+            .withSecondaryToPrimaryMapper(
+                object ->
+                    Set.of(
+                        new ResourceID(
+                            object.getMetadata().getLabels().get(Names.INSTANCE),
+                            object.getMetadata().getNamespace())))
+            .build(),
+        context);
+  }
+
+  @Override
+  public UpdateControl<RaftKVCluster> reconcile(
+      RaftKVCluster cached, Context<RaftKVCluster> context) {
+    Kube kube = new Kube(context.getClient(), cached.getMetadata().getNamespace());
+    try {
+      // After an outage of the API server, the cache may have a spec that was replaced long ago.
+      RaftKVCluster cluster = kube.client().resource(cached).get();
+      if (cluster == null || cluster.isMarkedForDeletion()) {
+        return UpdateControl.noUpdate();
+      }
+      return UpdateControl.<RaftKVCluster>noUpdate()
+          .rescheduleAfter(reconcile(new Scope(cluster, kube, Instant.now())));
+    } catch (KubernetesClientException fault) {
+      LOG.log(
+          fault.getCode() == 409 ? Level.DEBUG : Level.WARN,
+          "{}/{}: {}; trying again",
+          kube.namespace(),
+          cached.getMetadata().getName(),
+          Kube.describe(fault));
+      return UpdateControl.<RaftKVCluster>noUpdate().rescheduleAfter(RETRY);
+    }
+  }
+
+  private Duration reconcile(Scope scope) {
+    RaftKVCluster cluster = scope.cluster();
+    ClusterStatus before = cluster.getStatus();
+    Conditions conditions =
+        new Conditions(
+            before == null ? List.of() : before.conditions(),
+            cluster.getMetadata().getGeneration(),
+            scope.now());
+    Round.Result result;
+    try {
+      result =
+          new Round(scope, memories.get(cluster.getMetadata().getUid(), _ -> new Memory()), clients)
+              .run(conditions);
+    } catch (Blocked blocked) {
+      result = blocked(before, conditions, blocked.problem());
+    } catch (KubernetesClientException fault) {
+      if (fault.getCode() != 403 && fault.getCode() != 422) {
+        throw fault;
+      }
+      result = blocked(before, conditions, Problem.Kind.STEP.because(Kube.describe(fault)));
+    }
+    if (!result.status().equals(before)) {
+      RaftKVCluster patch = new RaftKVCluster();
+      patch.setStatus(result.status());
+      scope.kube().writeStatus(cluster, patch);
+      announce(scope, conditions.before(), result.status().conditions());
+    }
+    return result.pause();
+  }
+
+  /** Returns the last status with the reason why the operator cannot go on. */
+  private static Round.Result blocked(
+      @Nullable ClusterStatus before, Conditions conditions, Problem problem) {
+    Condition ready = Conditions.find(conditions.before(), "Ready");
+    List<Condition> now =
+        List.of(
+            ready != null ? ready : conditions.of("Ready", false, "NotFormed", problem.message()),
+            conditions.of("Progressing", true, "Blocked", problem.message()),
+            conditions.of("Degraded", true, problem.kind().reason(), problem.message()));
+    return new Round.Result(
+        before == null
+            ? new ClusterStatus(
+                conditions.generation(),
+                0,
+                0,
+                null,
+                null,
+                null,
+                null,
+                List.of(),
+                null,
+                null,
+                null,
+                now)
+            : new ClusterStatus(
+                conditions.generation(),
+                before.replicas(),
+                before.readyReplicas(),
+                before.selector(),
+                before.leader(),
+                before.version(),
+                before.timeline(),
+                before.members(),
+                before.lastBackup(),
+                before.restoredFrom(),
+                before.certificateExpiresAt(),
+                now),
+        BLOCKED);
+  }
+
+  private static void announce(Scope scope, List<Condition> before, List<Condition> after) {
+    for (Condition condition : after) {
+      Condition earlier = Conditions.find(before, condition.getType());
+      boolean changed = earlier == null || !earlier.getReason().equals(condition.getReason());
+      boolean bad = condition.getType().equals("Degraded") && Conditions.holds(condition);
+      boolean done = condition.getType().equals("Progressing") && !Conditions.holds(condition);
+      if (changed && (bad || done)) {
+        scope.kube().tell(scope.cluster(), bad, condition.getReason(), condition.getMessage());
+      }
+    }
+  }
+}

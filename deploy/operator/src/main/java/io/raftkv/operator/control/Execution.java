@@ -1,0 +1,122 @@
+package io.raftkv.operator.control;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.raftkv.operator.api.RaftKVUser;
+import io.raftkv.operator.plan.Ledger;
+import io.raftkv.operator.plan.Situation;
+import io.raftkv.operator.plan.Step;
+import io.raftkv.operator.shape.Names;
+import io.raftkv.operator.shape.Pods;
+import io.raftkv.operator.shape.Surroundings;
+import io.raftkv.operator.store.Accounts;
+import io.raftkv.operator.store.StoreClient;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out a step. An object is deleted only if it is still as it was observed.
+ *
+ * @param checkRevision the revision for a pod that verifies a backup
+ */
+record Execution(
+    Scope scope,
+    Situation situation,
+    Inventory inventory,
+    Map<Integer, Sighting> sightings,
+    LedgerFile file,
+    Supplier<String> checkRevision) {
+  void run(Step.Action action) {
+    switch (action) {
+      case Step.Rest _, Step.Wait _ -> {}
+      case Step.Save(Ledger ledger) -> file.write(ledger);
+      case Step.Promote(int timeline, Ledger ledger) -> {
+        carryUsers(timeline);
+        file.write(ledger);
+      }
+      case Step.CreateClaim(int timeline, int ordinal) ->
+          create(
+              new Surroundings(scope.names(), scope.spec()).claim(timeline, ordinal),
+              scope.ownersOfData());
+      case Step.CreatePod pod -> create(pod(pod), scope.owners());
+      case Step.DeletePods(List<String> nodes, boolean force) ->
+          nodes.forEach(node -> delete(inventory.pods().get(node), force));
+      case Step.DeleteClaims(List<String> nodes) ->
+          nodes.forEach(node -> delete(inventory.claims().get(Names.claim(node)), false));
+      case Step.RemoveMember(String node) -> ask("/cluster/remove", "node_id", node);
+      case Step.Transfer(String node) ->
+          ask("/cluster/leadership/transfer", "target_node_id", node);
+      case Step.Drain(String node) -> ask("/cluster/shards/balance", "drain", node);
+      case Step.CreateCheck _ ->
+          create(new Pods(scope.names(), scope.spec()).check(checkRevision.get()), scope.owners());
+      case Step.DeleteCheck _ -> delete(inventory.pods().get(scope.names().check()), false);
+    }
+  }
+
+  private Pod pod(Step.CreatePod step) {
+    Ledger ledger = situation.ledger();
+    Pods pods = new Pods(scope.names(), scope.spec());
+    if (ledger.next() != null && ledger.next().number() == step.timeline()) {
+      return pods.founder(ledger.next(), step.ordinal(), situation.shape());
+    }
+    Ledger.Timeline serving = Objects.requireNonNull(ledger.serving());
+    Ledger.Proven proven = ledger.proven();
+    return step.proven() && proven != null
+        ? new Pods(scope.names(), proven.spec()).member(serving, step.ordinal(), proven.shape())
+        : pods.member(serving, step.ordinal(), situation.shape());
+  }
+
+  private void create(HasMetadata object, List<OwnerReference> owners) {
+    object.getMetadata().setOwnerReferences(owners);
+    scope.kube().client().resource(object).create();
+  }
+
+  private void delete(@Nullable HasMetadata object, boolean force) {
+    if (object == null) {
+      return;
+    }
+    var resource = scope.kube().client().resource(object);
+    var _ =
+        force
+            ? resource.withGracePeriod(0).delete()
+            : resource.lockResourceVersion(object.getMetadata().getResourceVersion()).delete();
+  }
+
+  private StoreClient.Endpoint leader(int timeline) {
+    return sightings.getOrDefault(timeline, Sighting.NONE).requireLeader();
+  }
+
+  private void ask(String path, String field, String node) {
+    leader(Objects.requireNonNull(situation.ledger().serving()).number())
+        .call("POST", path, Map.of(field, node))
+        .orThrow();
+  }
+
+  /**
+   * Makes a restored store accept the credentials that clients have now, and refuse those that were
+   * withdrawn.
+   */
+  private void carryUsers(int timeline) {
+    if (!scope.spec().auth().enabled()) {
+      return;
+    }
+    Accounts accounts = new Accounts(leader(timeline), Scope.mark(scope.cluster()));
+    Set<String> usernames = new HashSet<>();
+    for (RaftKVUser user : scope.kube().users(scope.names().cluster())) {
+      if (user.getMetadata().getDeletionTimestamp() == null && usernames.add(user.username())) {
+        Secret secret = scope.kube().secret(user.secretName());
+        if (secret != null && Credentials.belongs(secret, user)) {
+          accounts.ensure(Credentials.stored(secret).account(user));
+        }
+      }
+    }
+    accounts.deleteAllBut(usernames);
+  }
+}

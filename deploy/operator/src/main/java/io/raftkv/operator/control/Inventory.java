@@ -1,0 +1,41 @@
+package io.raftkv.operator.control;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.raftkv.operator.shape.Names;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The pods and claims of a cluster at one moment, by their names. */
+record Inventory(Map<String, Pod> pods, Map<String, PersistentVolumeClaim> claims) {
+  static Inventory read(Kube kube, Names names) {
+    return new Inventory(byName(kube.pods(names.owned())), byName(kube.claims(names.owned())));
+  }
+
+  private static <T extends HasMetadata> Map<String, T> byName(List<T> objects) {
+    return objects.stream()
+        .collect(Collectors.toMap(object -> object.getMetadata().getName(), object -> object));
+  }
+
+  /** Returns the number of nodes that the pods and claims of each timeline imply. */
+  TreeMap<Integer, Integer> sizes() {
+    TreeMap<Integer, Integer> sizes = new TreeMap<>();
+    Stream.<HasMetadata>concat(pods.values().stream(), claims.values().stream())
+        .map(object -> object.getMetadata().getLabels())
+        .filter(
+            labels ->
+                Stream.of(Names.TIMELINE, Names.ORDINAL)
+                    .allMatch(label -> labels.getOrDefault(label, "").matches("[0-9]{1,4}")))
+        .forEach(
+            labels ->
+                sizes.merge(
+                    Integer.valueOf(labels.get(Names.TIMELINE)),
+                    Integer.parseInt(labels.get(Names.ORDINAL)) + 1,
+                    Math::max));
+    return sizes;
+  }
+}

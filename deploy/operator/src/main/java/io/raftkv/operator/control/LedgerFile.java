@@ -1,0 +1,109 @@
+package io.raftkv.operator.control;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.raftkv.operator.api.ClusterStatus;
+import io.raftkv.operator.plan.Ledger;
+import io.raftkv.operator.plan.Problem;
+import io.raftkv.operator.shape.Names;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ConfigMap with a cluster's ledger. A write fails if somebody else has written since the read.
+ */
+final class LedgerFile {
+  private static final String LEDGER = "ledger.json";
+  private static final String CLUSTER = "cluster-uid";
+
+  private final Scope scope;
+  private @Nullable ConfigMap stored;
+
+  LedgerFile(Scope scope) {
+    this.scope = scope;
+    stored =
+        scope
+            .kube()
+            .client()
+            .configMaps()
+            .inNamespace(scope.kube().namespace())
+            .withName(scope.names().ledger())
+            .get();
+    scope.requireOwn(stored);
+  }
+
+  /**
+   * Returns the ledger. A ledger that is lost, or left by an earlier cluster of this name, is made
+   * anew from the claims.
+   */
+  Ledger read(Inventory inventory) {
+    ConfigMap map = stored;
+    boolean own =
+        map != null && scope.cluster().getMetadata().getUid().equals(map.getData().get(CLUSTER));
+    boolean usable =
+        map != null && map.getData().containsKey(LEDGER) && (own || !inventory.claims().isEmpty());
+    Ledger ledger =
+        map != null && usable
+            ? scope
+                .kube()
+                .client()
+                .getKubernetesSerialization()
+                .unmarshal(map.getData().get(LEDGER), Ledger.class)
+            : adopt(inventory);
+    if (map == null
+        || !own
+        || !usable
+        || !map.getMetadata().getOwnerReferences().equals(scope.ownersOfData())) {
+      write(ledger);
+    }
+    return ledger;
+  }
+
+  private Ledger adopt(Inventory inventory) {
+    TreeMap<Integer, Integer> sizes = inventory.sizes();
+    if (inventory.claims().isEmpty() || sizes.isEmpty()) {
+      return Ledger.EMPTY;
+    }
+    ClusterStatus status = scope.cluster().getStatus();
+    Integer number =
+        status != null && status.timeline() != null
+            ? status.timeline()
+            : sizes.size() == 1 ? sizes.firstKey() : null;
+    Integer size = number == null ? null : sizes.get(number);
+    if (number == null || size == null || sizes.lastKey() > number) {
+      throw new Blocked(
+          Problem.Kind.STATE.because(
+              "the ConfigMap "
+                  + scope.names().ledger()
+                  + " is lost, and there are claims of the timelines "
+                  + sizes.keySet()
+                  + "; delete the pods and claims that must not serve, by the label "
+                  + Names.TIMELINE));
+    }
+    List<Ledger.Retired> retired =
+        sizes.headMap(number).keySet().stream()
+            .map(old -> new Ledger.Retired(old, scope.now().toEpochMilli()))
+            .toList();
+    // The spec's restore counts as done: a lost ConfigMap must not replace the data.
+    Ledger.Timeline serving =
+        new Ledger.Timeline(
+            number, size, scope.spec().restore().request(), "", Ledger.Stage.NORMAL);
+    return new Ledger(serving, null, retired, null, null, scope.spec().backup().trigger());
+  }
+
+  void write(Ledger ledger) {
+    KubernetesClient client = scope.kube().client();
+    ObjectMeta metadata = scope.metadata(scope.names().ledger(), scope.ownersOfData());
+    metadata.setResourceVersion(stored == null ? null : stored.getMetadata().getResourceVersion());
+    ConfigMap map =
+        new ConfigMapBuilder()
+            .withMetadata(metadata)
+            .addToData(CLUSTER, scope.cluster().getMetadata().getUid())
+            .addToData(LEDGER, client.getKubernetesSerialization().asJson(ledger))
+            .build();
+    stored = stored == null ? client.resource(map).create() : client.resource(map).update();
+  }
+}

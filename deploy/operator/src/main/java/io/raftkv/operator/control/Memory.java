@@ -1,0 +1,27 @@
+package io.raftkv.operator.control;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The things about one cluster that save work or noise. No decision about nodes depends on them, so
+ * they may be lost at any time. One reconciliation at a time uses an instance.
+ */
+final class Memory {
+  /** The state for which Services and policies were last written. */
+  String surrounded = "";
+
+  Instant surroundedAt = Instant.EPOCH;
+
+  /** The time since which all steps have failed; null if the last one succeeded. */
+  @Nullable Instant failingSince;
+
+  /** The last event about a step. */
+  String told = "";
+
+  /** The backup that was asked for, until its answer has been used. */
+  BackupWatch.@Nullable Attempt backup;
+
+  /** The reason why the last backup for a trigger failed. */
+  @Nullable String backupFailure;
+}

@@ -1,0 +1,200 @@
+package io.raftkv.operator.control;
+
+import io.fabric8.kubernetes.api.model.Condition;
+import io.raftkv.operator.api.ClusterStatus;
+import io.raftkv.operator.plan.Ledger;
+import io.raftkv.operator.plan.Node;
+import io.raftkv.operator.plan.NodeSet;
+import io.raftkv.operator.plan.Problem;
+import io.raftkv.operator.plan.Situation;
+import io.raftkv.operator.plan.Step;
+import io.raftkv.operator.shape.Names;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The status of a cluster, from one reconciliation.
+ *
+ * @param step the step that was chosen, or the wait for a change that the planner does not make
+ * @param others the problems that do not belong to a node
+ */
+record Report(Situation situation, Step step, boolean serves, List<Problem> others) {
+  /** The time for which a node may be away before the cluster counts as degraded. */
+  private static final Duration SLOW = Duration.ofMinutes(1);
+
+  /**
+   * The time for which no node may serve before the quorum counts as lost. Elections are shorter.
+   */
+  private static final Duration ELECTION = Duration.ofSeconds(10);
+
+  private NodeSet serving() {
+    Ledger.Timeline serving = situation.ledger().serving();
+    return serving == null ? NodeSet.EMPTY : situation.nodes(serving.number());
+  }
+
+  private NodeSet forming() {
+    Ledger.Timeline next = situation.ledger().next();
+    return next == null || next.stage() == Ledger.Stage.ABANDONED
+        ? NodeSet.EMPTY
+        : situation.nodes(next.number());
+  }
+
+  List<Condition> conditions(Conditions conditions) {
+    Condition ready = ready(conditions);
+    List<Problem> problems = problems(ready);
+    Condition progressing =
+        conditions.of(
+            "Progressing",
+            !(step.action() instanceof Step.Rest) && !situation.spec().paused(),
+            step.reason(),
+            step.message());
+    Condition degraded =
+        problems.isEmpty()
+            ? conditions.of("Degraded", false, "Healthy", "nothing is wrong")
+            : conditions.of(
+                "Degraded",
+                true,
+                problems.getFirst().kind().reason(),
+                problems.stream()
+                    .map(Problem::message)
+                    .distinct()
+                    .collect(Collectors.joining(". ")));
+    return List.of(ready, progressing, degraded);
+  }
+
+  private Condition ready(Conditions conditions) {
+    NodeSet nodes = serving();
+    if (situation.ledger().serving() == null) {
+      return conditions.of("Ready", false, "NotFormed", step.message());
+    }
+    if (serves) {
+      return conditions.of(
+          "Ready",
+          true,
+          "QuorumServes",
+          nodes.leader() == null
+              ? "the nodes serve"
+              : nodes.where(Node::healthy).size()
+                  + " of "
+                  + nodes.nodes().size()
+                  + " nodes serve, and "
+                  + nodes.leader()
+                  + " leads");
+    }
+    List<Node> silent = nodes.where(node -> node.pod() == null || !node.pod().answers());
+    return conditions.of(
+        "Ready",
+        false,
+        Problem.Kind.QUORUM_LOST.reason(),
+        "no quorum serves; "
+            + (nodes.nodes().size() / 2 + 1)
+            + " of "
+            + nodes.nodes().size()
+            + " nodes are needed. "
+            + (silent.isEmpty() ? nodes.nodes() : silent)
+                .stream().map(Node::describe).collect(Collectors.joining(". ")));
+  }
+
+  private List<Problem> problems(Condition ready) {
+    List<Problem> problems = new ArrayList<>();
+    if (situation.ledger().serving() != null
+        && !serves
+        && Instant.parse(ready.getLastTransitionTime()).plus(ELECTION).isBefore(situation.now())) {
+      problems.add(
+          Problem.Kind.QUORUM_LOST.because(
+              "no quorum serves, and the operator gives up no data by itself; bring the nodes back, or set spec.restore.from"));
+    }
+    if (situation.obstacle() != null) {
+      problems.add(situation.obstacle());
+    }
+    if (serving().loginRefused()) {
+      problems.add(
+          Problem.Kind.LOGIN.because(
+              "the store refuses the password of admin; put the present one into the Secret as admin_password"));
+    }
+    Situation.Check check = situation.check();
+    if (check != null && check.current() && check.problem() != null && check.problem().lasts()) {
+      problems.add(Problem.Kind.RESTORE.because(check.problem().message()));
+    }
+    Stream.concat(serving().nodes().stream(), forming().nodes().stream())
+        .filter(
+            node ->
+                node.problem() != null
+                    && (node.problem().lasts() || node.isUnchangedFor(SLOW, situation.now())))
+        .sorted(Comparator.comparing(node -> !Objects.requireNonNull(node.problem()).lasts()))
+        .forEach(
+            node ->
+                problems.add(
+                    Objects.requireNonNull(node.problem()).kind().because(node.describe())));
+    serving()
+        .strangers()
+        .forEach(
+            name ->
+                problems.add(
+                    Problem.Kind.STRANGER.because(
+                        name
+                            + " is a member, but no node of this cluster; remove it by kvcli cluster remove")));
+    problems.addAll(others);
+    return problems;
+  }
+
+  /** Returns the serving nodes, followed by those that are being formed. */
+  List<ClusterStatus.Member> members(Function<String, @Nullable String> versions) {
+    return Stream.of(serving(), forming())
+        .flatMap(
+            nodes ->
+                nodes.nodes().stream()
+                    .map(
+                        node ->
+                            new ClusterStatus.Member(
+                                node.name(),
+                                role(nodes, node),
+                                node.healthy(),
+                                versions.apply(node.name()),
+                                node.problem() == null ? null : node.problem().message())))
+        .toList();
+  }
+
+  private static @Nullable String role(NodeSet nodes, Node node) {
+    if (nodes.leader() == null) {
+      return null;
+    }
+    return node.name().equals(nodes.leader()) ? "Leader" : node.member() ? "Follower" : "None";
+  }
+
+  ClusterStatus status(
+      Names names,
+      Conditions conditions,
+      Function<String, @Nullable String> versions,
+      ClusterStatus.@Nullable LastBackup backup,
+      @Nullable String certificateEnd) {
+    Ledger ledger = situation.ledger();
+    Ledger.Timeline timeline = ledger.serving();
+    String selector =
+        (timeline == null ? names.labels() : names.labels(timeline.number()))
+            .entrySet().stream()
+                .map(label -> label.getKey() + "=" + label.getValue())
+                .collect(Collectors.joining(","));
+    return new ClusterStatus(
+        conditions.generation(),
+        serving().nodes().size(),
+        serving().where(Node::healthy).size(),
+        selector,
+        serving().leader(),
+        ledger.proven() == null ? null : ledger.proven().spec().version(),
+        timeline == null ? null : timeline.number(),
+        members(versions),
+        backup,
+        timeline == null || timeline.backup().isEmpty() ? null : timeline.backup(),
+        certificateEnd,
+        conditions(conditions));
+  }
+}

@@ -1,0 +1,199 @@
+package io.raftkv.operator.control;
+
+import io.fabric8.kubernetes.api.model.Secret;
+import io.raftkv.operator.api.ClusterSpec;
+import io.raftkv.operator.plan.Ledger;
+import io.raftkv.operator.plan.Problem;
+import io.raftkv.operator.shape.Environment;
+import io.raftkv.operator.shape.Names;
+import io.raftkv.operator.store.StoreClient;
+import io.raftkv.operator.tls.Pem;
+import io.raftkv.operator.tls.Renewal;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The Secrets on which a cluster's pods depend. An instance serves one reconciliation. */
+final class Secrets {
+  static final String ADMIN_PASSWORD = "admin_password";
+  static final String AUTHORITIES = "ca.crt";
+
+  private static final List<String> AUTH = List.of(ADMIN_PASSWORD, "jwt_secret", "cluster_token");
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  private final Scope scope;
+  private final Kube kube;
+  private final Names names;
+  private final ClusterSpec spec;
+  private final Map<String, Map<String, String>> known = new HashMap<>();
+
+  Secrets(Scope scope) {
+    this.scope = scope;
+    kube = scope.kube();
+    names = scope.names();
+    spec = scope.spec();
+  }
+
+  /** Returns 32 random bytes as text. */
+  static String random() {
+    byte[] bytes = new byte[32];
+    RANDOM.nextBytes(bytes);
+    return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+
+  /** Creates and renews the operator's own Secrets. */
+  void provide(Ledger ledger) {
+    if (spec.auth().existingSecret().isEmpty()) {
+      String name = names.authSecret(spec);
+      Secret present = kube.secret(name);
+      Map<String, String> entries = Kube.entries(present);
+      if (present == null || Kube.belongs(present, names)) {
+        AUTH.forEach(key -> entries.putIfAbsent(key, random()));
+        kube.write(present, scope.metadata(name, scope.ownersOfData()), entries);
+      }
+      known.put(name, entries);
+    }
+    // Running nodes need their certificate until the last of them has another spec.
+    specs(ledger)
+        .filter(inUse -> inUse.tls().usesOwnAuthority())
+        .findFirst()
+        .ifPresent(this::renew);
+  }
+
+  private Stream<ClusterSpec> specs(Ledger ledger) {
+    return ledger.proven() == null ? Stream.of(spec) : Stream.of(spec, ledger.proven().spec());
+  }
+
+  private void renew(ClusterSpec rules) {
+    Renewal renewal = Renewal.of(rules.tls(), names.certificateHosts(rules));
+    String name = names.tlsSecret(rules);
+    Secret authority = kube.secret(names.authoritySecret());
+    Secret nodes = kube.secret(name);
+    scope.requireOwn(authority);
+    scope.requireOwn(nodes);
+    Map<String, String> authorities = renewal.authorities(Kube.entries(authority), scope.now());
+    kube.write(
+        authority, scope.metadata(names.authoritySecret(), scope.ownersOfData()), authorities);
+    Map<String, String> before = Kube.entries(nodes);
+    Map<String, String> after = renewal.nodes(before, authorities, scope.now());
+    kube.write(nodes, scope.metadata(name, scope.owners()), after);
+    known.put(name, after);
+    if (!Objects.equals(before.get("tls.crt"), after.get("tls.crt"))) {
+      kube.tell(
+          scope.cluster(),
+          false,
+          "CertificateIssued",
+          "the nodes' new certificate is valid until " + end(after));
+    }
+    if (Pem.certificates(after.get(AUTHORITIES)).size()
+        > Math.max(1, Pem.certificates(before.get(AUTHORITIES)).size())) {
+      kube.tell(
+          scope.cluster(),
+          false,
+          "AuthorityAdded",
+          "ca.crt has a further authority, which will sign later certificates; give the file to all clients");
+    }
+  }
+
+  private Map<String, String> entries(String name) {
+    return name.isEmpty()
+        ? Map.of()
+        : known.computeIfAbsent(name, _ -> Kube.entries(kube.secret(name)));
+  }
+
+  /** Returns why no pod can be made from the spec; null if nothing prevents it. */
+  @Nullable Problem obstacle(boolean restores) {
+    String objection = Environment.objection(spec);
+    if (objection != null) {
+      return Problem.Kind.SPEC.because(objection);
+    }
+    ClusterSpec.Encryption encryption = spec.encryption();
+    return Stream.of(
+            lack(
+                "auth",
+                names.authSecret(spec),
+                spec.auth().enabled() ? AUTH : List.of("cluster_token")),
+            lack(
+                "tls",
+                spec.tls().enabled() ? names.tlsSecret(spec) : "",
+                List.of("tls.crt", "tls.key", AUTHORITIES)),
+            lack("backup", spec.backup().existingSecret(), List.of()),
+            lack("restore", restores ? spec.restore().existingSecret() : "", List.of()),
+            lack(
+                "encryption",
+                encryption.existingSecret(),
+                encryption.key().isEmpty() ? List.of("keys") : List.of()))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private @Nullable Problem lack(String section, String name, List<String> keys) {
+    Map<String, String> entries = entries(name);
+    List<String> missing = keys.stream().filter(key -> !entries.containsKey(key)).toList();
+    if (name.isEmpty() || (!entries.isEmpty() && missing.isEmpty())) {
+      return null;
+    }
+    return Problem.Kind.SECRET.because(
+        "the Secret "
+            + name
+            + " for spec."
+            + section
+            + (entries.isEmpty()
+                ? " is missing or empty"
+                : " lacks " + String.join(", ", missing)));
+  }
+
+  /** Returns a text that changes with the secrets that a server reads only at its start. */
+  String fingerprint() {
+    Map<String, String> auth = entries(names.authSecret(spec));
+    return auth.get("cluster_token")
+        + (spec.auth().enabled() ? auth.get("jwt_secret") : "")
+        + entries(spec.backup().existingSecret());
+  }
+
+  /** Returns a text that changes with the Secret of the restore. */
+  String restoreFingerprint() {
+    return entries(spec.restore().existingSecret()).toString();
+  }
+
+  /** Returns the client for the nodes of the present spec, and of the proven one. */
+  StoreClient client(StoreClients clients, Ledger ledger) {
+    String authorities =
+        specs(ledger)
+            .filter(inUse -> inUse.tls().enabled())
+            .map(inUse -> entries(names.tlsSecret(inUse)).getOrDefault(AUTHORITIES, ""))
+            .distinct()
+            .collect(Collectors.joining("\n"));
+    String password =
+        specs(ledger)
+            .map(inUse -> entries(names.authSecret(inUse)).get(ADMIN_PASSWORD))
+            .filter(Objects::nonNull)
+            .findFirst()
+            .orElse("");
+    return clients.of(names, authorities, password);
+  }
+
+  /** Returns the authorities that clients must trust; null without TLS. */
+  @Nullable String authorities() {
+    return spec.tls().enabled() ? entries(names.tlsSecret(spec)).get(AUTHORITIES) : null;
+  }
+
+  /** Returns when the nodes' certificate ends; null if they have none. */
+  @Nullable String certificateEnd() {
+    return spec.tls().enabled() ? end(entries(names.tlsSecret(spec))) : null;
+  }
+
+  private static @Nullable String end(Map<String, String> entries) {
+    return Pem.certificates(entries.get("tls.crt")).stream()
+        .findFirst()
+        .map(certificate -> Conditions.time(certificate.getNotAfter().toInstant()))
+        .orElse(null);
+  }
+}

@@ -1,0 +1,43 @@
+package io.raftkv.operator.control;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.raftkv.operator.shape.Names;
+import io.raftkv.operator.shape.Pods;
+import io.raftkv.operator.store.StoreClient;
+import java.net.URI;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clients of all clusters. A client is replaced when the password or the authorities change.
+ * Thread-safe.
+ */
+public final class StoreClients {
+  private final Cache<Key, StoreClient> clients =
+      Caffeine.newBuilder().expireAfterAccess(Duration.ofMinutes(5)).build();
+
+  private record Key(String host, String authorities, String password) {}
+
+  /** Creates the set, without clients. */
+  public StoreClients() {}
+
+  StoreClient of(Names names, String authorities, String password) {
+    return clients.get(
+        new Key(names.serviceHost(), authorities, password),
+        key -> new StoreClient(key.authorities(), key.host(), key.password()));
+  }
+
+  /** Returns the API of the pod's server; null while the pod has no address. */
+  static StoreClient.@Nullable Endpoint endpoint(StoreClient client, Pod pod) {
+    String address = pod.getStatus().getPodIP();
+    if (address == null || address.isEmpty()) {
+      return null;
+    }
+    String host = address.contains(":") ? "[" + address + "]" : address;
+    return client.at(
+        URI.create((Pods.hasTls(pod) ? "https://" : "http://") + host + ":" + Names.HTTP_PORT),
+        pod.getMetadata().getUid());
+  }
+}

@@ -1,0 +1,247 @@
+package io.raftkv.operator.control;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.javaoperatorsdk.operator.api.reconciler.Cleaner;
+import io.javaoperatorsdk.operator.api.reconciler.Context;
+import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.raftkv.operator.api.ClusterStatus;
+import io.raftkv.operator.api.RaftKVCluster;
+import io.raftkv.operator.api.RaftKVUser;
+import io.raftkv.operator.api.UserStatus;
+import io.raftkv.operator.plan.Ledger;
+import io.raftkv.operator.shape.Pods;
+import io.raftkv.operator.store.Account;
+import io.raftkv.operator.store.Accounts;
+import io.raftkv.operator.store.StoreClient;
+import io.raftkv.operator.store.StoreFault;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The controller of {@link RaftKVUser}. The store gets credentials before the Secret does, so
+ * clients never read a key that is not valid yet.
+ */
+public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<RaftKVUser> {
+  /** The reason of a user whose cluster does not serve. */
+  static final String WAITING = "ClusterNotReady";
+
+  private static final Logger LOG = LogManager.getLogger(UserReconciler.class);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Duration RESTING = Duration.ofSeconds(10);
+
+  private final StoreClients clients;
+
+  /**
+   * The state that each user's store was last given. A comparison with the store costs a login, so
+   * it is rare.
+   */
+  private final Cache<String, List<Object>> ensured =
+      Caffeine.newBuilder().expireAfterWrite(Duration.ofMinutes(5)).build();
+
+  private record Outcome(boolean ready, String reason, String message) {}
+
+  /** Creates the controller. */
+  public UserReconciler(StoreClients clients) {
+    this.clients = clients;
+  }
+
+  @Override
+  public UpdateControl<RaftKVUser> reconcile(RaftKVUser cached, Context<RaftKVUser> context) {
+    Kube kube = new Kube(context.getClient(), cached.getMetadata().getNamespace());
+    Duration pause = RETRY;
+    try {
+      RaftKVUser user = kube.client().resource(cached).get();
+      if (user != null && !user.isMarkedForDeletion()) {
+        Outcome outcome = provide(kube, user);
+        report(kube, user, outcome);
+        pause =
+            outcome.ready()
+                ? RESTING
+                : outcome.reason().equals(WAITING) ? RETRY : RESTING.dividedBy(2);
+      }
+    } catch (KubernetesClientException fault) {
+      LOG.warn(
+          "{}/{}: {}; trying again",
+          kube.namespace(),
+          cached.getMetadata().getName(),
+          Kube.describe(fault));
+    }
+    return UpdateControl.<RaftKVUser>noUpdate().rescheduleAfter(pause);
+  }
+
+  private Outcome provide(Kube kube, RaftKVUser user) {
+    String name = user.getSpec().cluster();
+    RaftKVCluster cluster = cluster(kube, user);
+    if (cluster == null) {
+      return new Outcome(false, "ClusterNotFound", "the namespace has no RaftKVCluster " + name);
+    }
+    if (!cluster.getSpec().auth().enabled()) {
+      return new Outcome(
+          false,
+          "AuthDisabled",
+          "the cluster " + name + " has no users, because its spec.auth.enabled is false");
+    }
+    Secret secret = kube.secret(user.secretName());
+    if (secret != null && !Credentials.belongs(secret, user)) {
+      return new Outcome(
+          false,
+          "SecretTaken",
+          "the Secret "
+              + user.secretName()
+              + " exists, and the operator did not make it for this user; delete it, or set another secretName");
+    }
+    Scope scope = new Scope(cluster, kube, Instant.now());
+    Secrets secrets = new Secrets(scope);
+    Credentials credentials = Credentials.due(secret, user.getSpec(), scope.now());
+    Account account = credentials.account(user);
+    List<Object> state = List.of(account, Scope.mark(cluster), timeline(cluster));
+    if (!state.equals(ensured.getIfPresent(user.getMetadata().getUid()))) {
+      RaftKVUser first = holders(kube, user).findFirst().orElse(user);
+      if (!first.getMetadata().getUid().equals(user.getMetadata().getUid())) {
+        return new Outcome(
+            false,
+            "UsernameTaken",
+            "the RaftKVUser "
+                + first.getMetadata().getName()
+                + " already has the name "
+                + user.username());
+      }
+      Accounts accounts = accounts(scope, secrets);
+      if (accounts == null) {
+        return new Outcome(false, WAITING, "waiting until the cluster " + name + " serves");
+      }
+      try {
+        accounts.ensure(account);
+      } catch (StoreFault fault) {
+        return new Outcome(
+            false, fault.passes() ? WAITING : "Refused", String.valueOf(fault.getMessage()));
+      }
+      ensured.put(user.getMetadata().getUid(), state);
+    }
+    kube.write(
+        secret,
+        credentials.metadata(user),
+        credentials.entries(
+            user.username(), scope.names().url(scope.spec()), secrets.authorities()));
+    return new Outcome(
+        true,
+        "CredentialsValid",
+        "the store accepts the credentials in the Secret " + user.secretName());
+  }
+
+  private static @Nullable RaftKVCluster cluster(Kube kube, RaftKVUser user) {
+    RaftKVCluster cluster =
+        kube.client()
+            .resources(RaftKVCluster.class)
+            .inNamespace(kube.namespace())
+            .withName(user.getSpec().cluster())
+            .get();
+    return cluster == null || cluster.isMarkedForDeletion() ? null : cluster;
+  }
+
+  private static int timeline(RaftKVCluster cluster) {
+    ClusterStatus status = cluster.getStatus();
+    return status == null || status.timeline() == null ? 0 : status.timeline();
+  }
+
+  /** Returns the resources that want the user's name, oldest first. */
+  private static Stream<RaftKVUser> holders(Kube kube, RaftKVUser user) {
+    return kube.users(user.getSpec().cluster()).stream()
+        .filter(other -> !other.isMarkedForDeletion() && other.username().equals(user.username()));
+  }
+
+  /** Returns the accounts at a node that serves; null if there is none. */
+  private @Nullable Accounts accounts(Scope scope, Secrets secrets) {
+    StoreClient client = secrets.client(clients, Ledger.EMPTY);
+    return scope.kube().pods(scope.names().labels(timeline(scope.cluster()))).stream()
+        .filter(pod -> Diagnosis.isReady(pod) && Pods.hasAuth(pod))
+        .map(pod -> StoreClients.endpoint(client, pod))
+        .filter(Objects::nonNull)
+        .findFirst()
+        .map(node -> new Accounts(node, Scope.mark(scope.cluster())))
+        .orElse(null);
+  }
+
+  private static void report(Kube kube, RaftKVUser user, Outcome outcome) {
+    UserStatus before = user.getStatus();
+    String earlierSecret = before == null ? null : before.secretName();
+    if (outcome.ready() && earlierSecret != null && !earlierSecret.equals(user.secretName())) {
+      Secret left = kube.secret(earlierSecret);
+      if (left != null && Credentials.belongs(left, user)) {
+        kube.client().resource(left).delete();
+      }
+    }
+    long generation = user.getMetadata().getGeneration();
+    Conditions conditions =
+        new Conditions(before == null ? List.of() : before.conditions(), generation, Instant.now());
+    UserStatus status =
+        new UserStatus(
+            generation,
+            outcome.ready() ? user.secretName() : earlierSecret,
+            List.of(conditions.of("Ready", outcome.ready(), outcome.reason(), outcome.message())));
+    if (!status.equals(before)) {
+      RaftKVUser patch = new RaftKVUser();
+      patch.setStatus(status);
+      kube.writeStatus(user, patch);
+      if (!outcome.reason().equals(WAITING)) {
+        kube.tell(user, !outcome.ready(), outcome.reason(), outcome.message());
+      }
+    }
+  }
+
+  @Override
+  public DeleteControl cleanup(RaftKVUser user, Context<RaftKVUser> context) {
+    Kube kube = new Kube(context.getClient(), user.getMetadata().getNamespace());
+    try {
+      String obstacle = delete(kube, user);
+      if (obstacle == null) {
+        return DeleteControl.defaultDelete();
+      }
+      report(
+          kube,
+          user,
+          new Outcome(
+              false, WAITING, "the user cannot be deleted from the store yet: " + obstacle));
+    } catch (KubernetesClientException fault) {
+      LOG.warn(
+          "{}/{}: {}; trying again",
+          kube.namespace(),
+          user.getMetadata().getName(),
+          Kube.describe(fault));
+    }
+    return DeleteControl.noFinalizerRemoval().rescheduleAfter(RETRY);
+  }
+
+  /** Deletes the user from the store. Returns why that is not possible now, or null. */
+  private @Nullable String delete(Kube kube, RaftKVUser user) {
+    RaftKVCluster cluster = cluster(kube, user);
+    if (cluster == null
+        || !cluster.getSpec().auth().enabled()
+        || timeline(cluster) == 0
+        || holders(kube, user).findAny().isPresent()) {
+      return null;
+    }
+    Scope scope = new Scope(cluster, kube, Instant.now());
+    Accounts accounts = accounts(scope, new Secrets(scope));
+    if (accounts == null) {
+      return "the cluster does not serve";
+    }
+    try {
+      accounts.delete(user.username());
+      return null;
+    } catch (StoreFault fault) {
+      return fault.getMessage();
+    }
+  }
+}

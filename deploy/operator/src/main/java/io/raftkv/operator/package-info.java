@@ -1,0 +1,3 @@
+/** The program that runs RaftKV clusters under Kubernetes. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.operator;

@@ -1,0 +1,45 @@
+package io.raftkv.operator.plan;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the next step from a situation. The planner has no memory, so a restart of the operator
+ * at any moment changes nothing.
+ */
+public final class Planner {
+  private Planner() {}
+
+  /** Returns the most urgent step that is safe now. */
+  public static Step next(Situation situation) {
+    if (situation.spec().paused()) {
+      return Step.waiting(
+          "Paused", "spec.paused is true, so the operator changes no pod and no volume");
+    }
+    Ledger.Timeline serving = situation.ledger().serving();
+    List<Step> steps =
+        Stream.of(
+                Retirement.step(situation),
+                serving == null ? null : new Repair(situation, serving).step(),
+                new Formation(situation).step())
+            .filter(Objects::nonNull)
+            .toList();
+    Optional<Step> urgent = steps.stream().filter(Step::acts).findFirst();
+    if (urgent.isPresent()) {
+      return urgent.get();
+    }
+    Problem obstacle = situation.obstacle();
+    if (obstacle != null) {
+      return Step.waiting("Blocked", obstacle.message());
+    }
+    if (serving == null
+        || situation.ledger().next() != null
+        || situation.ledger().departure() != null) {
+      return steps.getLast();
+    }
+    Step change = new Change(situation, serving).step();
+    return change.acts() || steps.isEmpty() ? change : steps.getLast();
+  }
+}

@@ -1,0 +1,208 @@
+package io.raftkv.operator.plan;
+
+import io.raftkv.operator.api.Durations;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps that bring back serving nodes that are down. None of them stops a healthy node, except
+ * to finish a departure.
+ */
+final class Repair {
+  private static final String REASON = "Repairing";
+
+  /**
+   * The time after which a node with old settings is restarted, although it might still get ready.
+   */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** The problems that a new volume, perhaps on another machine, may solve. */
+  private static final Set<Problem.Kind> LOCAL =
+      Set.of(
+          Problem.Kind.UNREACHABLE,
+          Problem.Kind.UNSCHEDULABLE,
+          Problem.Kind.MOUNT,
+          Problem.Kind.DISK_FAILED,
+          Problem.Kind.CRASH);
+
+  private final Situation situation;
+  private final Ledger ledger;
+  private final Ledger.Timeline serving;
+  private final NodeSet nodes;
+  private final Shape proven;
+  private final Shape wanted;
+  private final boolean frozen;
+
+  Repair(Situation situation, Ledger.Timeline serving) {
+    this.situation = situation;
+    this.serving = serving;
+    ledger = situation.ledger();
+    nodes = situation.nodes(serving.number());
+    proven = ledger.proven() == null ? situation.shape() : ledger.proven().shape();
+    // A spec that asks for a restore is meant for the new nodes. It may name an older version.
+    frozen = situation.obstacle() != null || situation.wantsNewTimeline();
+    wanted = frozen ? proven : situation.shape();
+  }
+
+  /** Returns the next step; null if there is nothing to repair, or nothing can be done. */
+  @Nullable Step step() {
+    List<Node> otherMode =
+        nodes.where(
+            node ->
+                node.isIn(Node.Phase.ACTIVE)
+                    && node.pod() != null
+                    && !node.pod().shape().mode().equals(wanted.mode()));
+    if (!otherMode.isEmpty() && !frozen) {
+      return Step.stopping(
+          otherMode,
+          "Updating",
+          "restarting all nodes at once, because they must agree on tls.enabled and auth.enabled");
+    }
+    List<Node> ended = nodes.where(node -> node.isIn(Node.Phase.ENDED));
+    if (!ended.isEmpty()) {
+      return Step.stopping(
+          ended, REASON, "deleting the ended pod of " + String.join(", ", Step.names(ended)));
+    }
+    Ledger.Departure departure = ledger.departure();
+    Node last = nodes.nodes().getLast();
+    if (departure == null && isSurplus(last) && nodes.leader() != null && !last.member()) {
+      return Leaving.begin(ledger, last, Ledger.Cause.SURPLUS, "it is no member");
+    }
+    Step creation = create(departure == null ? -1 : departure.ordinal());
+    if (creation != null) {
+      return creation;
+    }
+    Step restart = restartOutdated();
+    if (restart != null) {
+      return restart;
+    }
+    return departure != null ? new Leaving(situation, serving, departure).step() : replaceLost();
+  }
+
+  private boolean isSurplus(Node node) {
+    return !frozen && node.ordinal() >= situation.spec().replicas();
+  }
+
+  private @Nullable Step create(int departing) {
+    for (Node node : nodes.where(node -> node.pod() == null && node.ordinal() != departing)) {
+      boolean isNew = nodes.leader() != null && !node.member();
+      String reason = isNew ? "Joining" : "Restarting";
+      if (node.claim() == Node.Claim.MISSING && isNew) {
+        return new Step(
+            new Step.CreateClaim(serving.number(), node.ordinal()),
+            reason,
+            "creating the claim of " + node.name());
+      }
+      boolean hasSpec = situation.obstacle() == null || ledger.proven() != null;
+      if (hasSpec && (node.claim() == Node.Claim.BOUND || node.claim() == Node.Claim.PENDING)) {
+        return new Step(
+            new Step.CreatePod(serving.number(), node.ordinal(), keepsProven()),
+            reason,
+            "starting " + node.name());
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns whether a new pod gets the proven spec. Only one pod at a time tries a spec that may
+   * not work.
+   */
+  private boolean keepsProven() {
+    if (ledger.proven() == null || wanted.equals(proven)) {
+      return ledger.proven() != null && frozen;
+    }
+    return wanted.mode().equals(proven.mode())
+        && !works(wanted)
+        && nodes.first(node -> node.pod() != null && !node.runs(proven) && !node.answers()) != null;
+  }
+
+  private boolean works(Shape shape) {
+    return nodes.first(node -> node.runs(shape) && node.answers()) != null;
+  }
+
+  /**
+   * Gives the wanted spec to a node that is down anyway. This is how a failed upgrade is taken
+   * back.
+   */
+  private @Nullable Step restartOutdated() {
+    boolean onTrial =
+        !wanted.equals(proven) && !works(wanted) && nodes.first(node -> node.runs(wanted)) != null;
+    if (onTrial || (frozen && ledger.proven() == null)) {
+      return null;
+    }
+    return nodes
+        .where(node -> node.isIn(Node.Phase.ACTIVE) && !node.runs(wanted) && isUseless(node))
+        .stream()
+        .min(Comparator.comparing(node -> node.runs(proven)))
+        .map(
+            node ->
+                Step.stopping(
+                    List.of(node),
+                    "Updating",
+                    "restarting with other settings: " + node.describe()))
+        .orElse(null);
+  }
+
+  private boolean isUseless(Node node) {
+    Problem problem = node.problem();
+    if (problem == null) {
+      return false;
+    }
+    if (problem.kind().effect() == Problem.Effect.STOPS && !node.answers()) {
+      return true;
+    }
+    return nodes.hasQuorumWithout(node)
+        && (!node.runs(proven) || node.isUnchangedFor(PATIENCE, situation.now()));
+  }
+
+  private @Nullable Step replaceLost() {
+    if (nodes.leader() == null) {
+      return null;
+    }
+    for (Node node : nodes.nodes()) {
+      Problem problem = node.problem();
+      if (problem == null || (node.member() && !nodes.hasQuorumWithout(node))) {
+        continue;
+      }
+      if (isSurplus(node)
+          && node.ordinal() == serving.size() - 1
+          && problem.lasts()
+          && nodes.areHealthyBesides(node)) {
+        return Leaving.begin(ledger, node, Ledger.Cause.SURPLUS, problem.message());
+      }
+      if (isLost(node, problem)) {
+        return Leaving.begin(ledger, node, Ledger.Cause.LOST, problem.message());
+      }
+    }
+    return null;
+  }
+
+  private boolean isLost(Node node, Problem problem) {
+    if (node.claim() != Node.Claim.BOUND) {
+      return node.claim() != Node.Claim.PENDING;
+    }
+    if (node.wishes(Node.Wish.REPLACE)) {
+      return true;
+    }
+    // A version that works nowhere may take sound data for damaged ones.
+    Node.Pod pod = node.pod();
+    boolean trusted =
+        pod != null && nodes.first(other -> other.healthy() && other.runs(pod.shape())) != null;
+    if (problem.kind() == Problem.Kind.DAMAGED) {
+      return trusted || node.runs(proven);
+    }
+    // The wait begins anew after an outage of the whole cluster, since machines return at different
+    // times.
+    Duration wait = Durations.parse(situation.spec().replaceAfter());
+    return !wait.isZero()
+        && LOCAL.contains(problem.kind())
+        && (trusted || problem.kind() == Problem.Kind.UNREACHABLE)
+        && node.isUnchangedFor(wait, situation.now())
+        && nodes.first(other -> other.healthy() && other.isUnchangedFor(wait, situation.now()))
+            != null;
+  }
+}

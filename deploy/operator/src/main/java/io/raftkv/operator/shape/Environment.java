@@ -1,0 +1,132 @@
+package io.raftkv.operator.shape;
+
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.raftkv.operator.api.ClusterSpec;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The environment variables that configure the server and its tools. */
+public final class Environment {
+  static final String TLS_FOLDER = "/etc/raftkv/tls";
+  static final String ENCRYPTION_FOLDER = "/etc/raftkv/encryption";
+
+  /** The settings that the operator makes or relies on. */
+  private static final Pattern RESERVED =
+      Pattern.compile(
+          "raft\\.(enabled|node_id|raft_addr|raft_dir|bootstrap|join_addr|initial_cluster|cluster_token)"
+              + "|storage\\.data_dir|server\\.(http|grpc)_addr|tls\\.(enabled|enable_mtls|(cert|key|ca)_file)"
+              + "|auth\\.(enabled|jwt_secret|admin_password|reset_admin)|backup\\.(to|every)|encryption\\.(enabled|key)");
+
+  private static final String PREFIX = "RAFTKV_";
+
+  private Environment() {}
+
+  /** Returns what is wrong with the settings of the spec; null if nothing is. */
+  public static @Nullable String objection(ClusterSpec spec) {
+    for (Map.Entry<String, Object> setting : new TreeMap<>(spec.config()).entrySet()) {
+      String path = setting.getKey();
+      if (!path.matches("[a-z0-9_]+\\.[a-z0-9_]+") || setting.getValue() instanceof Map) {
+        return "spec.config has "
+            + path
+            + ", which is not the name of a setting; write names such as performance.write_timeout";
+      }
+      if (RESERVED.matcher(path).matches()) {
+        return "spec.config has " + path + ", which the operator manages; remove it";
+      }
+    }
+    for (EnvVar variable : spec.extraEnv()) {
+      String name = Objects.requireNonNullElse(variable.getName(), "");
+      if (name.isEmpty()) {
+        return "spec.extraEnv has a variable without a name";
+      }
+      if (name.startsWith(PREFIX)
+          && RESERVED
+              .matcher(name.substring(PREFIX.length()).replace("__", ".").toLowerCase(Locale.ROOT))
+              .matches()) {
+        return "spec.extraEnv has " + name + ", which the operator manages; remove it";
+      }
+    }
+    return null;
+  }
+
+  /** Returns the variables that the server and the tools share. */
+  static List<EnvVar> common(ClusterSpec spec) {
+    Map<String, String> settings = new TreeMap<>(Map.of("etcd.addr", ":2379"));
+    spec.config().forEach((path, value) -> settings.put(path, text(value)));
+    ClusterSpec.Encryption encryption = spec.encryption();
+    if (!encryption.key().isEmpty() || !encryption.existingSecret().isEmpty()) {
+      settings.put("encryption.enabled", Boolean.toString(encryption.enabled()));
+      settings.put(
+          "encryption.key",
+          encryption.key().isEmpty() ? "file:" + ENCRYPTION_FOLDER + "/keys" : encryption.key());
+    }
+    List<EnvVar> variables = new ArrayList<>();
+    settings.forEach((path, value) -> variables.add(setting(path, value)));
+    variables.addAll(spec.extraEnv());
+    return variables;
+  }
+
+  /** Returns the variables that all servers of a cluster share. */
+  static List<EnvVar> server(Names names, ClusterSpec spec) {
+    List<EnvVar> variables = common(spec);
+    String secret = names.authSecret(spec);
+    variables.add(setting("raft.enabled", "true"));
+    variables.add(secret("raft.cluster_token", secret, "cluster_token"));
+    if (spec.auth().enabled()) {
+      variables.add(setting("auth.enabled", "true"));
+      variables.add(secret("auth.jwt_secret", secret, "jwt_secret"));
+      variables.add(secret("auth.admin_password", secret, "admin_password"));
+    }
+    if (spec.tls().enabled()) {
+      variables.add(setting("tls.enabled", "true"));
+      variables.add(setting("tls.cert_file", TLS_FOLDER + "/tls.crt"));
+      variables.add(setting("tls.key_file", TLS_FOLDER + "/tls.key"));
+      variables.add(setting("tls.ca_file", TLS_FOLDER + "/ca.crt"));
+    }
+    if (!spec.backup().place().isEmpty()) {
+      variables.add(setting("backup.to", spec.backup().place()));
+      variables.add(setting("backup.every", spec.backup().schedule()));
+    }
+    return variables;
+  }
+
+  private static String text(Object value) {
+    return switch (value) {
+      case List<?> values ->
+          values.stream().map(Environment::text).collect(Collectors.joining(","));
+      case Double number -> BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();
+      default -> value.toString();
+    };
+  }
+
+  static EnvVar setting(String path, String value) {
+    return new EnvVar(variable(path), literal(value), null);
+  }
+
+  /** Returns the text so that Kubernetes expands no variables in it. */
+  static String literal(String text) {
+    return text.replace("$", "$$");
+  }
+
+  private static EnvVar secret(String path, String secret, String key) {
+    return new EnvVarBuilder()
+        .withName(variable(path))
+        .withNewValueFrom()
+        .withNewSecretKeyRef(key, secret, null)
+        .endValueFrom()
+        .build();
+  }
+
+  private static String variable(String path) {
+    return PREFIX + path.replace(".", "__").toUpperCase(Locale.ROOT);
+  }
+}

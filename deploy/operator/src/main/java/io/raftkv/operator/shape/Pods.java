@@ -1,0 +1,321 @@
+package io.raftkv.operator.shape;
+
+import io.fabric8.kubernetes.api.model.AffinityBuilder;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EnvFromSourceBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+import io.fabric8.kubernetes.api.model.PodAffinityTermBuilder;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.raftkv.operator.api.ClusterSpec;
+import io.raftkv.operator.plan.Ledger;
+import io.raftkv.operator.plan.Shape;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pods of a cluster for one spec. The file {@code pod.yaml} has the parts that never change.
+ */
+public record Pods(Names names, ClusterSpec spec) {
+  /** The name of the container that runs {@code raftkv restore}. */
+  public static final String RESTORE = "restore";
+
+  private static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
+  private static final String TEMPLATE = resource("pod.yaml");
+  private static final String RESTORE_SCRIPT = resource("restore.sh");
+
+  private static String resource(String name) {
+    try (InputStream in = Objects.requireNonNull(Pods.class.getResourceAsStream(name))) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Returns the shape of the nodes' pods.
+   *
+   * @param secrets a text that changes with the Secrets that a server reads only at its start
+   */
+  public Shape shape(String secrets) {
+    String mode =
+        (spec.tls().enabled() ? "https" : "http") + (spec.auth().enabled() ? "+auth" : "");
+    return new Shape(Digests.of(SERIALIZATION.asJson(template(0)) + secrets), mode);
+  }
+
+  /** Returns whether the pod's server accepts only TLS. */
+  public static boolean hasTls(Pod pod) {
+    return pod.getMetadata().getAnnotations().getOrDefault(Names.MODE, "").startsWith("https");
+  }
+
+  /** Returns whether the pod's server demands credentials. */
+  public static boolean hasAuth(Pod pod) {
+    return pod.getMetadata().getAnnotations().getOrDefault(Names.MODE, "").endsWith("+auth");
+  }
+
+  /**
+   * Returns the pod of a node that has data or joins. Such a node can never create a second
+   * cluster.
+   */
+  public Pod member(Ledger.Timeline timeline, int ordinal, Shape shape) {
+    String node = names.node(timeline.number(), ordinal);
+    Pod pod = template(timeline.number());
+    ObjectMeta own = names.metadata(node, timeline.number(), ordinal);
+    own.getLabels().put(Names.REVISION, shape.revision());
+    pod.getMetadata().getLabels().forEach(own.getLabels()::putIfAbsent);
+    own.getAnnotations().putAll(pod.getMetadata().getAnnotations());
+    own.getAnnotations().putAll(Map.of(Names.MODE, shape.mode(), Names.VERSION, spec.version()));
+    pod.setMetadata(own);
+    pod.getSpec().setHostname(node);
+    pod.getSpec().setSubdomain(names.peers());
+    pod.getSpec().getVolumes().add(claim("data", Names.claim(node)));
+    List<String> others =
+        nodes(timeline)
+            .filter(other -> timeline.size() == 1 || !other.equals(node))
+            .map(other -> Names.url(spec, names.host(other)))
+            .toList();
+    List<EnvVar> variables = container(pod).getEnv();
+    variables.add(Environment.setting("raft.node_id", node));
+    variables.add(Environment.setting("raft.raft_addr", raftAddress(node)));
+    variables.add(Environment.setting("raft.join_addr", String.join(",", others)));
+    return pod;
+  }
+
+  /**
+   * Returns the pod of a node that creates its timeline with the others, after it has restored the
+   * timeline's backup.
+   */
+  public Pod founder(Ledger.Timeline timeline, int ordinal, Shape shape) {
+    boolean resets = timeline.stage() == Ledger.Stage.RESETTING_ADMIN;
+    Pod pod = member(timeline, ordinal, resets ? shape.resettingAdmin() : shape);
+    String founders =
+        nodes(timeline)
+            .map(node -> node + "=" + raftAddress(node))
+            .collect(Collectors.joining(","));
+    container(pod).getEnv().add(Environment.setting("raft.initial_cluster", founders));
+    if (resets) {
+      container(pod).getEnv().add(Environment.setting("auth.reset_admin", "true"));
+    }
+    if (!timeline.backup().isEmpty()) {
+      Container restore =
+          restorer(
+              pod,
+              "restore",
+              List.of(
+                  "--from=" + timeline.backup(),
+                  "--node-id=" + pod.getMetadata().getName(),
+                  "--initial-cluster=" + founders));
+      pod.getSpec().setInitContainers(List.of(restore));
+    }
+    return pod;
+  }
+
+  /** Returns the label {@link Names#REVISION} of the pod that verifies the backup of this spec. */
+  public String checkRevision(Shape shape, String restoreSecret) {
+    return Digests.of(
+        shape.revision()
+            + spec.restore().request()
+            + spec.restore().existingSecret()
+            + restoreSecret);
+  }
+
+  /**
+   * Returns the pod that finds and verifies the backup. Its termination message names the backup.
+   */
+  public Pod check(String revision) {
+    Pod pod = template(0);
+    List<String> options = new ArrayList<>(List.of("--from=" + spec.restore().from()));
+    if (!spec.restore().store().isEmpty()) {
+      options.add("--store=" + spec.restore().store());
+    }
+    Container restore = restorer(pod, "check", options);
+    restore.getVolumeMounts().removeIf(mount -> mount.getName().equals("data"));
+    ObjectMeta own = names.metadata(names.check());
+    own.getLabels()
+        .putAll(Map.of(Names.APPLICATION, "raftkv-restore-check", Names.REVISION, revision));
+    own.setAnnotations(pod.getMetadata().getAnnotations());
+    pod.getMetadata().getLabels().forEach(own.getLabels()::putIfAbsent);
+    pod.setMetadata(own);
+    pod.getSpec().setContainers(List.of(restore));
+    pod.getSpec().setRestartPolicy("OnFailure");
+    pod.getSpec().setTerminationGracePeriodSeconds(1L);
+    pod.getSpec().setAffinity(null);
+    pod.getSpec().setTopologySpreadConstraints(List.of());
+    return pod;
+  }
+
+  /**
+   * Returns the container that runs the tool. The spec's texts are arguments of the script, never
+   * part of it.
+   */
+  private Container restorer(Pod pod, String task, List<String> options) {
+    Container restore =
+        new ContainerBuilder(container(pod))
+            .withName(RESTORE)
+            .withCommand("sh", "-c", RESTORE_SCRIPT, "sh", task)
+            .withArgs(options.stream().map(Environment::literal).toList())
+            .withEnv(Environment.common(spec))
+            .withPorts(List.of())
+            .withStartupProbe(null)
+            .withLivenessProbe(null)
+            .withReadinessProbe(null)
+            .withLifecycle(null)
+            .build();
+    String secret = spec.restore().existingSecret();
+    if (!secret.isEmpty()) {
+      // The Secret is optional, so that a node can restart after the user has deleted it.
+      Volume volume = secret(RESTORE, secret);
+      volume.getSecret().setOptional(true);
+      mount(pod, restore, volume, "/etc/raftkv/restore");
+      restore.getEnvFrom().add(new EnvFromSourceBuilder().withNewSecretRef(secret, true).build());
+    }
+    return restore;
+  }
+
+  private Stream<String> nodes(Ledger.Timeline timeline) {
+    return IntStream.range(0, timeline.size())
+        .mapToObj(ordinal -> names.node(timeline.number(), ordinal));
+  }
+
+  private String raftAddress(String node) {
+    return names.host(node) + ":" + Names.RAFT_PORT;
+  }
+
+  private static Container container(Pod pod) {
+    return pod.getSpec().getContainers().getFirst();
+  }
+
+  private Pod template(int timeline) {
+    Pod pod = SERIALIZATION.unmarshal(TEMPLATE, Pod.class);
+    pod.setMetadata(
+        new ObjectMetaBuilder()
+            .withLabels(new TreeMap<>(spec.podLabels()))
+            .withAnnotations(new TreeMap<>(spec.podAnnotations()))
+            .build());
+    Container server = container(pod);
+    server.setImage(spec.image().repository() + ":" + spec.version());
+    server.setImagePullPolicy(spec.image().pullPolicy());
+    server.setEnv(Environment.server(names, spec));
+    server.setResources(
+        new ResourceRequirementsBuilder()
+            .withRequests(sorted(spec.resources().requests()))
+            .withLimits(sorted(spec.resources().limits()))
+            .build());
+    server
+        .getLifecycle()
+        .getPreStop()
+        .getExec()
+        .setCommand(List.of("sleep", Integer.toString(spec.preStopSeconds())));
+    pod.getSpec()
+        .setTerminationGracePeriodSeconds(
+            pod.getSpec().getTerminationGracePeriodSeconds() + spec.preStopSeconds());
+    if (spec.tls().enabled()) {
+      mount(pod, server, secret("tls", names.tlsSecret(spec)), Environment.TLS_FOLDER);
+      Stream.of(server.getStartupProbe(), server.getLivenessProbe(), server.getReadinessProbe())
+          .forEach(probe -> probe.getHttpGet().setScheme("HTTPS"));
+    }
+    if (!spec.encryption().existingSecret().isEmpty()) {
+      mount(
+          pod,
+          server,
+          secret("encryption", spec.encryption().existingSecret()),
+          Environment.ENCRYPTION_FOLDER);
+    }
+    if (!spec.backup().existingClaim().isEmpty()) {
+      mount(
+          pod, server, claim("backups", spec.backup().existingClaim()), ClusterSpec.BACKUP_FOLDER);
+    }
+    if (!spec.backup().existingSecret().isEmpty()) {
+      server
+          .getEnvFrom()
+          .add(
+              new EnvFromSourceBuilder()
+                  .withNewSecretRef(spec.backup().existingSecret(), null)
+                  .build());
+    }
+    schedule(pod.getSpec(), timeline);
+    return pod;
+  }
+
+  private static Map<String, Quantity> sorted(@Nullable Map<String, Quantity> quantities) {
+    return quantities == null ? Map.of() : new TreeMap<>(quantities);
+  }
+
+  private void schedule(PodSpec pod, int timeline) {
+    pod.setImagePullSecrets(spec.image().pullSecrets());
+    pod.setNodeSelector(new TreeMap<>(spec.nodeSelector()));
+    pod.setTolerations(spec.tolerations());
+    pod.setPriorityClassName(spec.priorityClassName().isEmpty() ? null : spec.priorityClassName());
+    pod.setServiceAccountName(
+        spec.serviceAccountName().isEmpty() ? null : spec.serviceAccountName());
+    // Only nodes of one timeline avoid each other, so a restore needs no further machines.
+    LabelSelector peers =
+        new LabelSelectorBuilder().withMatchLabels(names.labels(timeline)).build();
+    pod.getTopologySpreadConstraints().getFirst().setLabelSelector(peers);
+    PodAffinityTerm term =
+        new PodAffinityTermBuilder()
+            .withTopologyKey("kubernetes.io/hostname")
+            .withLabelSelector(peers)
+            .build();
+    var affinity = new AffinityBuilder().withNewPodAntiAffinity();
+    if (spec.antiAffinity().equals("required")) {
+      affinity.addToRequiredDuringSchedulingIgnoredDuringExecution(term);
+    } else {
+      affinity
+          .addNewPreferredDuringSchedulingIgnoredDuringExecution()
+          .withWeight(100)
+          .withPodAffinityTerm(term)
+          .endPreferredDuringSchedulingIgnoredDuringExecution();
+    }
+    pod.setAffinity(affinity.endPodAntiAffinity().build());
+  }
+
+  private static void mount(Pod pod, Container container, Volume volume, String folder) {
+    pod.getSpec().getVolumes().add(volume);
+    container
+        .getVolumeMounts()
+        .add(
+            new VolumeMountBuilder()
+                .withName(volume.getName())
+                .withMountPath(folder)
+                .withReadOnly(volume.getSecret() != null)
+                .build());
+  }
+
+  private static Volume secret(String name, String secret) {
+    return new VolumeBuilder()
+        .withName(name)
+        .withNewSecret()
+        .withSecretName(secret)
+        .withDefaultMode(0440)
+        .endSecret()
+        .build();
+  }
+
+  private static Volume claim(String name, String claim) {
+    return new VolumeBuilder().withName(name).withNewPersistentVolumeClaim(claim, null).build();
+  }
+}

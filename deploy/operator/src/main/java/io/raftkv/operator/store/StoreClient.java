@@ -1,0 +1,190 @@
+package io.raftkv.operator.store;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.raftkv.operator.tls.Pem;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/** The connections to the nodes of one cluster, with the admin's tokens. Thread-safe. */
+public final class StoreClient {
+  private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Duration PROBE = Duration.ofSeconds(2);
+  private static final Duration CALL = Duration.ofSeconds(15);
+
+  /**
+   * The time for which a refused login is not repeated. Nodes lock out callers who fail too often.
+   */
+  private static final Duration REFUSAL = Duration.ofSeconds(10);
+
+  private final HttpClient http;
+  private final String password;
+  private final Cache<String, String> tokens =
+      Caffeine.newBuilder().expireAfterWrite(Duration.ofHours(1)).build();
+  private final Cache<String, Reply> refusals =
+      Caffeine.newBuilder().expireAfterWrite(REFUSAL).build();
+
+  /**
+   * Creates the client.
+   *
+   * @param authorities the trusted certificates as PEM
+   * @param host the name for which the nodes' certificate must be valid, since they are called by
+   *     address
+   * @param password the password of the user admin
+   */
+  public StoreClient(String authorities, String host, String password) {
+    this.password = password;
+    SSLParameters parameters = new SSLParameters();
+    parameters.setServerNames(List.of(new SNIHostName(host)));
+    http =
+        HttpClient.newBuilder()
+            .version(HttpClient.Version.HTTP_1_1)
+            .proxy(HttpClient.Builder.NO_PROXY)
+            .connectTimeout(PROBE)
+            .sslContext(trusting(authorities))
+            .sslParameters(parameters)
+            .build();
+  }
+
+  private static SSLContext trusting(String authorities) {
+    try {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (X509Certificate authority : Pem.certificates(authorities)) {
+        store.setCertificateEntry(Integer.toString(store.size()), authority);
+      }
+      TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context;
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalStateException("this Java has no TLS", e);
+    }
+  }
+
+  /**
+   * Returns the API of one node.
+   *
+   * @param identity a text that no other process at this address has, such as the pod's uid
+   */
+  public Endpoint at(URI base, String identity) {
+    return new Endpoint(base, identity);
+  }
+
+  /** The API of one node. A node that does not answer gives a reply with the status 0. */
+  public final class Endpoint {
+    private final URI base;
+    private final String identity;
+
+    private Endpoint(URI base, String identity) {
+      this.base = base;
+      this.identity = identity;
+    }
+
+    /** Asks whether the node is ready. Does not block. */
+    public CompletableFuture<Reply> ready() {
+      return send("GET", "/ready", null, null, PROBE);
+    }
+
+    /** Sends a request as the admin, and waits for the answer. */
+    public Reply call(String method, String path, @Nullable Map<String, ?> body) {
+      return call(method, path, body, CALL).join();
+    }
+
+    /** Sends a request as the admin. Logs in first if the node demands it. Does not block. */
+    public CompletableFuture<Reply> call(
+        String method, String path, @Nullable Map<String, ?> body, Duration timeout) {
+      Reply refusal = refusals.getIfPresent(identity);
+      if (refusal != null) {
+        return CompletableFuture.completedFuture(refusal);
+      }
+      return send(method, path, body, tokens.getIfPresent(identity), timeout)
+          .thenCompose(
+              reply ->
+                  reply.status() != 401
+                      ? CompletableFuture.completedFuture(reply)
+                      : login("admin", password)
+                          .thenCompose(
+                              login -> {
+                                if (login.ok()) {
+                                  tokens.put(identity, login.text("token"));
+                                  return send(method, path, body, login.text("token"), timeout);
+                                }
+                                if (login.status() == 401) {
+                                  refusals.put(identity, login);
+                                }
+                                return CompletableFuture.completedFuture(login);
+                              }));
+    }
+
+    CompletableFuture<Reply> login(String username, String secret) {
+      return send(
+          "POST", "/auth/login", Map.of("username", username, "password", secret), null, CALL);
+    }
+
+    CompletableFuture<Reply> send(
+        String method,
+        String path,
+        @Nullable Map<String, ?> body,
+        @Nullable String token,
+        Duration timeout) {
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(base.resolve(path))
+              .timeout(timeout)
+              .method(
+                  method,
+                  body == null
+                      ? HttpRequest.BodyPublishers.noBody()
+                      : HttpRequest.BodyPublishers.ofString(JSON.valueToTree(body).toString()));
+      if (token != null) {
+        request.header("Authorization", "Bearer " + token);
+      }
+      return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+          .thenApply(response -> new Reply(response.statusCode(), parse(response.body())))
+          .completeOnTimeout(
+              silence("it took too long"),
+              timeout.toMillis() + PROBE.toMillis(),
+              TimeUnit.MILLISECONDS)
+          .exceptionally(
+              fault -> silence(describe(fault.getCause() == null ? fault : fault.getCause())));
+    }
+
+    private Reply silence(String why) {
+      return new Reply(
+          0, JSON.createObjectNode().put("error", "no answer from " + base + ": " + why));
+    }
+  }
+
+  private static String describe(Throwable fault) {
+    return fault.getMessage() == null ? "the connection failed" : fault.getMessage();
+  }
+
+  private static JsonNode parse(String text) {
+    try {
+      return JSON.readTree(text);
+    } catch (JsonProcessingException notFromRaftKv) {
+      return MissingNode.getInstance();
+    }
+  }
+}

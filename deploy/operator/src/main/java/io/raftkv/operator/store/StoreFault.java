@@ -1,0 +1,23 @@
+package io.raftkv.operator.store;
+
+/** A request that a node refused or did not answer. The message is for people. */
+public final class StoreFault extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final int status;
+
+  /**
+   * Creates the fault.
+   *
+   * @param status the HTTP status; 0 if no node answered
+   */
+  public StoreFault(int status, String message) {
+    super(message);
+    this.status = status;
+  }
+
+  /** Returns whether the same request may soon succeed. */
+  public boolean passes() {
+    return status == 0 || status == 429 || status == 503;
+  }
+}

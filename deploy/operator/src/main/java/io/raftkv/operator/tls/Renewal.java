@@ -1,0 +1,137 @@
+package io.raftkv.operator.tls;
+
+import io.raftkv.operator.api.ClusterSpec;
+import io.raftkv.operator.api.Durations;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides from the contents of the Secrets what they should hold now.
+ *
+ * <p>A new authority is trusted when two thirds of the old one's life are over. It signs only after
+ * half of the remaining time, so that nodes and clients have learned of it. The old authority stays
+ * trusted until it expires.
+ *
+ * @param hosts the names and addresses for the nodes' certificate
+ */
+public record Renewal(
+    List<String> hosts, Duration validity, Duration renewBefore, Duration authorityValidity) {
+  private static final String CERTIFICATE = ".crt";
+  private static final String KEY = ".key";
+
+  /** Returns the rules of a spec. */
+  public static Renewal of(ClusterSpec.Tls tls, List<String> hosts) {
+    Duration validity = Durations.parse(tls.validity());
+    return new Renewal(
+        hosts,
+        validity,
+        tls.renewBefore() == null ? validity.dividedBy(2) : Durations.parse(tls.renewBefore()),
+        Durations.parse(tls.authorityValidity()));
+  }
+
+  /** Returns the longest time between two looks with which each renewal is still early enough. */
+  public Duration period() {
+    return Stream.of(renewBefore.dividedBy(5), authorityValidity.dividedBy(30))
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  /**
+   * Returns the contents of the authorities' Secret: without expired ones, and with a new one if it
+   * is due.
+   */
+  public Map<String, String> authorities(Map<String, String> stored, Instant now) {
+    List<Issued> valid = new ArrayList<>(valid(stored, now));
+    if (valid.isEmpty()
+        || !now.isBefore(partWay(valid.getLast().made(), valid.getLast().end(), 2, 3))) {
+      valid.add(Issued.authority(now, now.plus(authorityValidity)));
+    }
+    Map<String, String> contents = new TreeMap<>();
+    for (Issued authority : valid) {
+      String name = authority.certificate().getSerialNumber().toString(16);
+      contents.put(name + CERTIFICATE, Pem.text(authority.certificate()));
+      contents.put(name + KEY, stored.getOrDefault(name + KEY, Pem.text(authority.key())));
+    }
+    return contents;
+  }
+
+  /**
+   * Returns the contents of the nodes' Secret.
+   *
+   * @param authorities a result of {@link #authorities} for the same time
+   */
+  public Map<String, String> nodes(
+      Map<String, String> stored, Map<String, String> authorities, Instant now) {
+    List<Issued> valid = valid(authorities, now);
+    // An authority whose key was lost stays trusted, so that the nodes keep talking to each other.
+    List<X509Certificate> trusted =
+        Stream.concat(
+                Pem.certificates(stored.get("ca.crt")).stream(),
+                valid.stream().map(Issued::certificate))
+            .filter(authority -> authority.getNotAfter().toInstant().isAfter(now))
+            .distinct()
+            .toList();
+    Map<String, String> contents = new TreeMap<>(stored);
+    contents.put("ca.crt", trusted.stream().map(Pem::text).collect(Collectors.joining()));
+    Issued signer = signer(valid, now);
+    Instant end =
+        Stream.of(now.plus(validity).truncatedTo(ChronoUnit.SECONDS), signer.end())
+            .min(Comparator.naturalOrder())
+            .orElseThrow();
+    Issued present = Issued.read(stored.get("tls.crt"), stored.get("tls.key"));
+    if (present == null || isDue(present, trusted, now, end)) {
+      Issued fresh = signer.issue(hosts, now, end);
+      contents.put("tls.crt", Pem.text(fresh.certificate()));
+      contents.put("tls.key", Pem.text(fresh.key()));
+    }
+    return contents;
+  }
+
+  private boolean isDue(
+      Issued present, List<X509Certificate> trusted, Instant now, Instant possibleEnd) {
+    return !present.names(hosts)
+        || trusted.stream()
+            .noneMatch(
+                authority ->
+                    authority
+                        .getSubjectX500Principal()
+                        .equals(present.certificate().getIssuerX500Principal()))
+        || Duration.between(present.made(), present.end()).compareTo(validity.plusSeconds(1)) > 0
+        || (!now.isBefore(present.end().minus(renewBefore)) && possibleEnd.isAfter(present.end()));
+  }
+
+  private static Issued signer(List<Issued> valid, Instant now) {
+    Issued signer = valid.getFirst();
+    for (Issued newer : valid) {
+      if (!now.isBefore(partWay(newer.made(), signer.end(), 1, 2))) {
+        signer = newer;
+      }
+    }
+    return signer;
+  }
+
+  private static Instant partWay(Instant from, Instant to, int numerator, int denominator) {
+    return from.plus(Duration.between(from, to).multipliedBy(numerator).dividedBy(denominator));
+  }
+
+  /** Returns the authorities that have not expired, oldest first. */
+  private static List<Issued> valid(Map<String, String> stored, Instant now) {
+    return stored.keySet().stream()
+        .filter(name -> name.endsWith(CERTIFICATE))
+        .map(name -> Issued.read(stored.get(name), stored.get(name.replace(CERTIFICATE, KEY))))
+        .filter(Objects::nonNull)
+        .filter(authority -> authority.end().isAfter(now))
+        .sorted(Comparator.comparing(Issued::made))
+        .toList();
+  }
+}
