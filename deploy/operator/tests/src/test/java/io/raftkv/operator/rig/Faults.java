@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 
 /** The faults that a test can cause. */
 public final class Faults {
-  private static final int DAMAGE_OFFSET = 100;
-  private static final int DAMAGE_BYTES = 300;
+  private static final int DAMAGE_OFFSET = 20;
+  private static final int DAMAGE_BYTES = 16;
 
   private final ControlPlane controlPlane;
   private final Kubelet kubelet;
@@ -29,7 +29,10 @@ public final class Faults {
     kubelet.worker(pod).kill();
   }
 
-  /** Kills the pod's processes, and overwrites some bytes in each larger file below /data. */
+  /**
+   * Kills the pod's processes, and overwrites bytes near the start of its logs and snapshots. If
+   * the log has only one entry, the node takes that for a lost end and repairs it by itself.
+   */
   public void damageVolume(Pod pod) throws IOException {
     journal.note("FAULT", "damage the volume of " + pod.getMetadata().getName());
     kubelet.worker(pod).killAndHarm(Faults::damage);
@@ -39,7 +42,7 @@ public final class Faults {
     byte[] garbage = new byte[DAMAGE_BYTES];
     Arrays.fill(garbage, (byte) 0x5a);
     try (Stream<Path> files = Files.walk(volume)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
+      for (Path file : files.filter(Faults::holdsData).toList()) {
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
           if (open.length() > DAMAGE_OFFSET + 2 * DAMAGE_BYTES) {
             open.seek(DAMAGE_OFFSET);
@@ -48,6 +51,10 @@ public final class Faults {
         }
       }
     }
+  }
+
+  private static boolean holdsData(Path file) {
+    return file.getFileName().toString().matches("log_.*|.*\\.rkv");
   }
 
   /** Kills the pod's processes, and deletes their files below /data. */

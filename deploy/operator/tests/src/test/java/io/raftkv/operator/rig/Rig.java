@@ -46,7 +46,8 @@ public final class Rig implements BeforeAllCallback, AfterTestExecutionCallback,
   public static final String FIXED_CLASS = "fixed";
 
   /** The time that a step may take on a busy machine. */
-  public static final Duration PATIENCE = Duration.ofMinutes(4);
+  public static final Duration PATIENCE =
+      Duration.ofSeconds(Long.getLong("raftkv.operator.patience", 240));
 
   private static final Path CHART =
       Path.of(System.getProperty("raftkv.root"), "deploy/kubernetes/raftkv");
