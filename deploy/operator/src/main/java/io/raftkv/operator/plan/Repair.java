@@ -188,19 +188,21 @@ final class Repair {
     if (node.wishes(Node.Wish.REPLACE)) {
       return true;
     }
-    // A version that works nowhere may take sound data for damaged ones.
+    // A version that works nowhere may take sound data for damaged ones, so the user gets time to
+    // go back.
     Node.Pod pod = node.pod();
     boolean trusted =
         pod != null && nodes.first(other -> other.healthy() && other.runs(pod.shape())) != null;
-    if (problem.kind() == Problem.Kind.DAMAGED) {
-      return trusted || node.runs(proven);
+    boolean damaged = problem.kind() == Problem.Kind.DAMAGED;
+    if (damaged && (trusted || node.runs(proven))) {
+      return true;
     }
     // The wait begins anew after an outage of the whole cluster, since machines return at different
     // times.
     Duration wait = Durations.parse(situation.spec().replaceAfter());
     return !wait.isZero()
-        && LOCAL.contains(problem.kind())
-        && (trusted || problem.kind() == Problem.Kind.UNREACHABLE)
+        && (damaged || LOCAL.contains(problem.kind()))
+        && (trusted || problem.kind() != Problem.Kind.CRASH)
         && node.isUnchangedFor(wait, situation.now())
         && nodes.first(other -> other.healthy() && other.isUnchangedFor(wait, situation.now()))
             != null;

@@ -1,0 +1,253 @@
+package io.raftkv.operator.plan;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.operator.api.Specs;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** The order of steps for each task, in the model {@link World}. Node 0 leads at the start. */
+final class PlannerTest {
+  private static World formed(int replicas) {
+    World world = new World(1, "replicas: " + replicas);
+    assertRests(world.run());
+    world.serving().leader = "t1-0";
+    world.taken.clear();
+    return world;
+  }
+
+  private static void assertRests(Step step) {
+    assertInstanceOf(Step.Rest.class, step.action(), step.message());
+  }
+
+  private static void assertActions(World world, String expected) {
+    assertEquals(expected, String.join(", ", world.actions()));
+  }
+
+  private static void damage(World world, String node) {
+    world.server(node).damaged = true;
+    world.server(node).running = false;
+  }
+
+  @Test
+  void formsAllNodesTogether() {
+    World world = new World(1, "replicas: 2");
+    assertRests(world.run());
+    assertActions(world, "claim t1-0, start t1-0, claim t1-1, start t1-1, Promote");
+  }
+
+  @Test
+  void upgradesTheFollowersAndHandsOverBeforeTheLeader() {
+    World world = formed(3);
+    assertRests(world.edit("version: v2"));
+    assertActions(
+        world, "stop t1-2, start t1-2, stop t1-1, start t1-1, lead t1-1, stop t1-0, start t1-0");
+  }
+
+  @Test
+  void waitsUntilARestartedNodeHasBeenReadyForAWhile() {
+    World world = formed(3);
+    assertEquals(
+        "waiting until t1-0 has been ready for 3600s",
+        Planner.next(with(world, "{version: v2, minReadySeconds: 3600}")).message());
+  }
+
+  private static Situation with(World world, String fields) {
+    world.spec = Specs.cluster(fields);
+    return world.situation();
+  }
+
+  @Test
+  void aBadImageStopsAtOneFollowerAndGoingBackHealsIt() {
+    World world = formed(3);
+    assertEquals("waiting for t1-2: ImagePullFailed", world.edit("version: bad").message());
+    assertActions(world, "stop t1-2, start t1-2");
+    world.server("t1-1").phase = Node.Phase.STOPPING;
+    world.edit("version: bad");
+    assertActions(world, "start t1-1 proven");
+    assertRests(world.edit("version: v1"));
+    assertActions(world, "stop t1-2, start t1-2");
+  }
+
+  @Test
+  void addsOneNodeAfterTheOther() {
+    World world = formed(3);
+    assertRests(world.edit("replicas: 5"));
+    assertActions(world, "claim t1-3, start t1-3, claim t1-4, start t1-4");
+  }
+
+  @Test
+  void removesTheLastNodeAfterItHasHandedOverAndStopped() {
+    World world = formed(4);
+    world.serving().leader = "t1-3";
+    assertRests(world.edit("replicas: 3"));
+    assertActions(world, "lead t1-0, stop t1-3, remove t1-3, discard t1-3");
+  }
+
+  @Test
+  void oneOfTwoNodesVotesForItsRemoval() {
+    World world = formed(2);
+    assertRests(world.edit("replicas: 1"));
+    assertActions(world, "remove t1-1, stop t1-1, discard t1-1");
+  }
+
+  @Test
+  void drainsShardsBeforeARemoval() {
+    World world = formed(4);
+    world.serving().shards.add(new TreeSet<>(List.of("t1-1", "t1-2", "t1-3")));
+    assertRests(world.edit("replicas: 3"));
+    assertActions(world, "drain t1-3, stop t1-3, remove t1-3, discard t1-3");
+  }
+
+  @Test
+  void keepsANodeThatAShardCannotDoWithout() {
+    World world = formed(2);
+    world.serving().shards.add(new TreeSet<>(world.serving().members));
+    assertTrue(
+        world.edit("replicas: 1").message().startsWith("shard 1 has no quorum without t1-1"));
+    assertActions(world, "");
+  }
+
+  @Test
+  void callsARemovalOffIfAnotherNodeFails() {
+    World world = formed(4);
+    world.spec = Specs.cluster("{replicas: 3, minReadySeconds: 0}");
+    world.step();
+    world.step();
+    damage(world, "t1-1");
+    assertRests(world.run());
+    assertEquals(
+        List.of("stop t1-3", "start t1-3", "stop t1-1", "remove t1-1"),
+        world.actions().subList(0, 4));
+  }
+
+  @Test
+  void replacesADamagedNode() {
+    World world = formed(3);
+    damage(world, "t1-1");
+    assertRests(world.run());
+    assertActions(world, "stop t1-1, remove t1-1, discard t1-1, claim t1-1, start t1-1");
+  }
+
+  @Test
+  void replacesANodeOnALostMachineOnlyAfterTheWait() {
+    World world = formed(3);
+    world.server("t1-1").machineLost = true;
+    world.server("t1-1").running = false;
+    world.edit("replaceAfter: 0s");
+    world.edit("replaceAfter: 3h");
+    assertActions(world, "");
+    assertRests(world.edit("replaceAfter: 10m"));
+    assertActions(
+        world, "stop t1-1, remove t1-1, abandon t1-1, discard t1-1, claim t1-1, start t1-1");
+  }
+
+  @Test
+  void givesUpNoDataWithoutAQuorum() {
+    World world = formed(3);
+    damage(world, "t1-1");
+    damage(world, "t1-2");
+    assertInstanceOf(Step.Wait.class, world.edit("{replicas: 1, version: v2}").action());
+    assertActions(world, "");
+  }
+
+  @Test
+  void givesUpNoDataWithoutTheQuorumOfAShard() {
+    World world = formed(5);
+    world.serving().shards.add(new TreeSet<>(List.of("t1-2", "t1-3", "t1-4")));
+    damage(world, "t1-3");
+    damage(world, "t1-4");
+    assertInstanceOf(Step.Wait.class, world.run().action());
+    assertActions(world, "");
+  }
+
+  @Test
+  void neverReplacesTheOnlyNode() {
+    World world = formed(1);
+    world.server("t1-0").wish = Node.Wish.REPLACE;
+    assertTrue(world.run().message().contains("the only copy"));
+    assertActions(world, "");
+  }
+
+  @Test
+  void restoresBesideTheOldNodesAndKeepsTheirClaimsForADay() {
+    World world = formed(1);
+    assertRests(world.edit("{replicas: 1, version: v0, restore: {from: /a}}"));
+    assertActions(world, "CreateCheck, DeleteCheck, claim t2-0, start t2-0, Promote, stop t1-0");
+    world.now = world.now.plus(Duration.ofDays(1));
+    assertRests(world.edit("{replicas: 1, version: v0, restore: {from: /a}}"));
+    assertActions(world, "discard t1-0");
+    assertRests(world.edit("{replicas: 1, version: v0}"));
+    assertActions(world, "");
+  }
+
+  @Test
+  void aFailedRestoreLeavesTheOldNodesAlone() {
+    World world = formed(3);
+    assertEquals("Restoring", world.edit("{version: v2, restore: {from: /bad}}").reason());
+    assertActions(world, "CreateCheck");
+    assertRests(world.edit(""));
+    assertActions(world, "DeleteCheck");
+  }
+
+  @Test
+  void resetsTheAdminOnlyIfTheBackupHasAnotherPassword() {
+    World world = new World(1, "{replicas: 1, auth: {enabled: true}}");
+    while (!(Planner.next(world.situation()).action() instanceof Step.Promote)) {
+      world.step();
+      world.tick();
+    }
+    Situation ready = world.situation();
+    NodeSet refusing = new NodeSet(ready.nodes(1).nodes(), null, List.of(), List.of(), true);
+    Step step =
+        Planner.next(
+            new Situation(
+                ready.spec(),
+                ready.shape(),
+                null,
+                ready.ledger(),
+                Map.of(1, refusing),
+                null,
+                ready.now()));
+    world.ledger = assertInstanceOf(Step.Save.class, step.action()).ledger();
+    assertEquals(Ledger.Stage.RESETTING_ADMIN, Objects.requireNonNull(world.ledger.next()).stage());
+    assertEquals(new Step.DeletePods(List.of("t1-0"), false), world.step().action());
+  }
+
+  @Test
+  void restartsAllNodesAtOnceForTls() {
+    World world = formed(3);
+    assertRests(world.edit("tls: {enabled: true}"));
+    assertEquals("stop t1-0 t1-1 t1-2", world.actions().getFirst());
+  }
+
+  @Test
+  void repairsWithTheProvenSpecWhileASecretIsMissing() {
+    World world = formed(3);
+    world.obstacle = Problem.Kind.SECRET.because("the Secret is missing");
+    world.server("t1-1").phase = Node.Phase.STOPPING;
+    assertEquals("the Secret is missing", world.edit("{version: v2, replicas: 5}").message());
+    assertActions(world, "start t1-1 proven");
+  }
+
+  @Test
+  void doesNothingWhilePaused() {
+    World world = formed(3);
+    damage(world, "t1-1");
+    assertEquals("Paused", world.edit("{paused: true, version: v2}").reason());
+    assertActions(world, "");
+  }
+
+  @Test
+  void theLedgerSurvivesAsJson() {
+    World world = formed(3);
+    world.edit("{restore: {from: /a}, config: {cache.enabled: false}, tolerations: [{key: a}]}");
+    assertEquals(world.ledger, Specs.YAML.unmarshal(Specs.YAML.asJson(world.ledger), Ledger.class));
+  }
+}

@@ -1,0 +1,133 @@
+package io.raftkv.operator.plan;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.raftkv.operator.api.Specs;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Random edits and faults in the model {@link World}, which checks each step. The operator is away
+ * at random times. Faults never destroy the data of a majority, so each run must reach its last
+ * spec.
+ */
+final class SimulationTest {
+  private static final int RUNS = Integer.getInteger("raftkv.runs", 300);
+
+  @Test
+  void noStepIsHarmfulAndEachRunEndsAtItsSpec() {
+    long first = Long.getLong("raftkv.seed", new Random().nextInt(1_000_000_000));
+    for (long seed = first; seed < first + RUNS; seed++) {
+      World world = new World(seed, "replicas: 3");
+      try {
+        simulate(world, new Random(seed));
+      } catch (AssertionError | RuntimeException failure) {
+        List<String> steps = world.taken.stream().map(Step::message).toList();
+        throw new AssertionError(
+            "-Draftkv.seed="
+                + seed
+                + " fails after "
+                + steps.subList(Math.max(0, steps.size() - 12), steps.size())
+                + " with "
+                + world.situation().timelines(),
+            failure);
+      }
+    }
+  }
+
+  private static void simulate(World world, Random random) {
+    assertInstanceOf(Step.Rest.class, world.run().action());
+    boolean shards = random.nextBoolean();
+    for (int i = 0; shards && i < 3; i++) {
+      world.serving().shards.add(new TreeSet<>(world.serving().members));
+    }
+    for (int second = 0; second < 600; second++) {
+      if (random.nextInt(50) == 0) {
+        world.spec =
+            Specs.cluster(
+                spec(
+                    random,
+                    shards,
+                    List.of("v1", "v2", "v3", World.BAD),
+                    List.of("", "", "", "/a", "/b", "/bad")));
+      }
+      if (random.nextInt(15) == 0) {
+        harm(world, random);
+      }
+      for (int steps = random.nextInt(3); steps > 0; steps--) {
+        world.step();
+      }
+      world.tick();
+    }
+    world.spec = Specs.cluster(spec(random, shards, List.of("v4"), List.of("")));
+    Step last = world.run();
+    assertInstanceOf(Step.Rest.class, last.action(), last.message());
+    List<String> expected =
+        IntStream.range(0, world.spec.replicas())
+            .mapToObj(i -> World.name(world.servingNumber(), i))
+            .toList();
+    assertEquals(expected, List.copyOf(world.serving().members));
+    assertEquals(
+        expected,
+        world.servers.values().stream()
+            .filter(server -> server.shape != null || server.claim != Node.Claim.MISSING)
+            .map(server -> server.name)
+            .toList());
+    expected.forEach(name -> assertEquals(new Shape("v4", "http"), world.server(name).shape));
+  }
+
+  private static String spec(
+      Random random, boolean shards, List<String> versions, List<String> backups) {
+    return "{replicas: %d, version: %s, replaceAfter: 1m, restore: {from: '%s', keepOldClaims: 0s}}"
+        .formatted(
+            random.nextInt(shards ? 3 : 1, 8),
+            versions.get(random.nextInt(versions.size())),
+            backups.get(random.nextInt(backups.size())));
+  }
+
+  private static void harm(World world, Random random) {
+    List<World.Server> pods =
+        world.servers.values().stream()
+            .filter(server -> server.shape != null && server.phase == Node.Phase.ACTIVE)
+            .toList();
+    if (pods.isEmpty()) {
+      return;
+    }
+    World.Server victim = pods.get(random.nextInt(pods.size()));
+    World.Raft raft = world.serving();
+    Predicate<World.Server> survives =
+        other ->
+            !other.equals(victim)
+                && other.hasData
+                && !other.damaged
+                && !other.machineLost
+                && other.claim == Node.Claim.BOUND;
+    boolean expendable =
+        raft.members.contains(victim.name)
+            && Stream.concat(Stream.of(raft.members), raft.shards.stream())
+                .allMatch(group -> world.isQuorum(group, survives));
+    int fault = random.nextInt(expendable ? 7 : 3);
+    victim.running &= fault == 2 || fault == 6;
+    switch (fault) {
+      case 0 -> victim.since = world.now;
+      case 1 -> victim.phase = Node.Phase.STOPPING;
+      case 2 -> victim.wish = Node.Wish.RESTART;
+      case 3 -> victim.damaged = true;
+      case 4 -> victim.machineLost = true;
+      case 5 -> {
+        victim.phase = Node.Phase.STOPPING;
+        victim.claim = Node.Claim.DELETING;
+      }
+      default -> victim.wish = world.spec.replicas() > 1 ? Node.Wish.REPLACE : Node.Wish.NONE;
+    }
+    if (victim.wish == Node.Wish.REPLACE && victim.name.endsWith("-0")) {
+      victim.wish = Node.Wish.NONE; // a cluster that shrinks to this node could not replace it
+    }
+  }
+}

@@ -1,0 +1,167 @@
+package io.raftkv.operator.shape;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.raftkv.operator.api.Specs;
+import io.raftkv.operator.plan.Ledger;
+import io.raftkv.operator.plan.Shape;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class PodsTest {
+  private static final Names NAMES = new Names("db", "store");
+  private static final Ledger.Timeline RESTORED =
+      new Ledger.Timeline(2, 2, "request", "/backups/$(HOME); x.rkv", Ledger.Stage.NORMAL);
+
+  private static Pods pods(String fields) {
+    return new Pods(NAMES, Specs.cluster(fields));
+  }
+
+  private static Pod founder(String fields) {
+    return pods(fields).founder(RESTORED, 1, pods(fields).shape(""));
+  }
+
+  private static Map<String, String> variables(Container container) {
+    return container.getEnv().stream()
+        .filter(variable -> variable.getValue() != null)
+        .collect(Collectors.toMap(EnvVar::getName, EnvVar::getValue));
+  }
+
+  private static Map<String, String> variables(Pod pod) {
+    return variables(pod.getSpec().getContainers().getFirst());
+  }
+
+  @Test
+  void onlyAFounderCanCreateACluster() {
+    Pod member = pods("").member(RESTORED, 1, new Shape("a", "http"));
+    assertEquals("store-t2-1", member.getMetadata().getName());
+    assertEquals(
+        "http://store-t2-0.store-peers.db.svc:8080",
+        variables(member).get("RAFTKV_RAFT__JOIN_ADDR"));
+    assertNull(variables(member).get("RAFTKV_RAFT__INITIAL_CLUSTER"));
+    assertEquals(List.of(), member.getSpec().getInitContainers());
+    assertEquals(
+        "store-t2-0=store-t2-0.store-peers.db.svc:7000,store-t2-1=store-t2-1.store-peers.db.svc:7000",
+        variables(founder("")).get("RAFTKV_RAFT__INITIAL_CLUSTER"));
+  }
+
+  @Test
+  void textsOfTheSpecStayTexts() {
+    Pod pod =
+        founder(
+            "config: {shards.zone: $(HOME), storage.quota_bytes: 2.0e+9, server.cors_origins: [a, b], cache.enabled: false}");
+    assertEquals("$$(HOME)", variables(pod).get("RAFTKV_SHARDS__ZONE"));
+    assertEquals("2000000000", variables(pod).get("RAFTKV_STORAGE__QUOTA_BYTES"));
+    assertEquals("a,b", variables(pod).get("RAFTKV_SERVER__CORS_ORIGINS"));
+    assertEquals("false", variables(pod).get("RAFTKV_CACHE__ENABLED"));
+    Container restore = pod.getSpec().getInitContainers().getFirst();
+    assertEquals("--from=/backups/$$(HOME); x.rkv", restore.getArgs().getFirst());
+    assertFalse(restore.getCommand().toString().contains("HOME"));
+  }
+
+  @Test
+  void theServerAndTheToolsGetTheKeyOfEncryption() {
+    String fields = "{encryption: {existingSecret: keys}, restore: {from: /backups}}";
+    Pod pod = founder(fields);
+    for (Container container :
+        List.of(
+            pod.getSpec().getContainers().getFirst(),
+            pod.getSpec().getInitContainers().getFirst(),
+            pods(fields).check("a").getSpec().getContainers().getFirst())) {
+      assertEquals("true", variables(container).get("RAFTKV_ENCRYPTION__ENABLED"));
+      assertEquals(
+          "file:/etc/raftkv/encryption/keys", variables(container).get("RAFTKV_ENCRYPTION__KEY"));
+      assertTrue(
+          container.getVolumeMounts().stream()
+              .anyMatch(mount -> mount.getMountPath().equals("/etc/raftkv/encryption")));
+    }
+    Map<String, String> off =
+        variables(founder("encryption: {enabled: false, key: 'aws-kms:arn'}"));
+    assertEquals("false", off.get("RAFTKV_ENCRYPTION__ENABLED"));
+    assertEquals("aws-kms:arn", off.get("RAFTKV_ENCRYPTION__KEY"));
+    assertNull(variables(founder("")).get("RAFTKV_ENCRYPTION__ENABLED"));
+  }
+
+  @Test
+  void theServerNeverSeesTheSecretOfTheRestore() {
+    PodSpec pod = founder("restore: {existingSecret: age}").getSpec();
+    assertFalse(pod.getContainers().toString().contains("restore"));
+    assertEquals(
+        "age", pod.getInitContainers().getFirst().getEnvFrom().getFirst().getSecretRef().getName());
+  }
+
+  @Test
+  void labelsOfUsersCannotMoveAPodToAnotherTimeline() {
+    Map<String, String> labels =
+        founder("podLabels: {raftkv.io/timeline: '1', team: a}").getMetadata().getLabels();
+    assertEquals("2", labels.get(Names.TIMELINE));
+    assertEquals("a", labels.get("team"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "replicas: 5",
+        "storage: {size: 1Ti}",
+        "backup: {trigger: a}",
+        "restore: {from: /a, existingSecret: b}",
+        "users: [{name: a}]",
+        "tls: {validity: 1h}",
+        "service: {type: NodePort}"
+      })
+  void someChangesRestartNoNode(String fields) {
+    assertEquals(pods("").shape(""), pods(fields).shape(""));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "version: v2",
+        "config: {cache.enabled: false}",
+        "podAnnotations: {a: b}",
+        "backup: {to: 's3://a'}",
+        "resources: {limits: {memory: 2Gi}}",
+        "antiAffinity: preferred"
+      })
+  void otherChangesRestartTheNodes(String fields) {
+    assertNotEquals(pods("").shape("").revision(), pods(fields).shape("").revision());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "config: {raft.bootstrap: true}|manages",
+        "config: {raft: {a: 1}}|not the name of a setting",
+        "extraEnv: [{name: RAFTKV_STORAGE__DATA_DIR}]|manages",
+        "extraEnv: [{value: a}]|without a name"
+      })
+  void refusesSettingsThatWouldBreakTheCluster(String fields, String cause) {
+    assertTrue(String.valueOf(Environment.objection(Specs.cluster(fields))).contains(cause));
+  }
+
+  @Test
+  void theServiceAndTheBudgetSelectOneTimeline() {
+    Surroundings surroundings = new Surroundings(NAMES, Specs.cluster(""));
+    Set<Map.Entry<String, String>> labels = founder("").getMetadata().getLabels().entrySet();
+    assertTrue(
+        labels.containsAll(surroundings.clientService(2).getSpec().getSelector().entrySet()));
+    assertFalse(
+        labels.containsAll(surroundings.clientService(1).getSpec().getSelector().entrySet()));
+    assertEquals(4, surroundings.budget(2, 5).getSpec().getMinAvailable().getIntVal());
+  }
+}
