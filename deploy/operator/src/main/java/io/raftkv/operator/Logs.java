@@ -44,8 +44,6 @@ final class Logs {
         .setShutdownHook("disable")
         .add(builder.newAppender("console", "Console").add(layout))
         .add(builder.newLogger("io.raftkv", Level.toLevel(threshold.name())))
-        // This class says when the Lease is lost, which ends the process.
-        .add(builder.newLogger("io.javaoperatorsdk.operator.LeaderElectionManager", Level.INFO))
         .add(builder.newRootLogger(libraries).add(builder.newAppenderRef("console")));
     var _ = Configurator.initialize(builder.build());
   }

@@ -1,5 +1,6 @@
 package io.raftkv.operator;
 
+import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -106,6 +107,8 @@ public final class OperatorMain implements Callable<Integer> {
       description = "debug, info, warn or error. Default: info")
   private Logs.Threshold threshold = Logs.Threshold.INFO;
 
+  private volatile boolean stopping;
+
   /** The version for {@code --version}. */
   static final class Version implements CommandLine.IVersionProvider {
     @Override
@@ -208,7 +211,7 @@ public final class OperatorMain implements Callable<Integer> {
                             leaseNamespace != null
                                 ? leaseNamespace
                                 : Objects.requireNonNullElse(config.getNamespace(), "default"))
-                        .withIdentity(identity != null ? identity : UUID.randomUUID().toString())
+                        .withIdentity(identity != null ? identity : UUID.randomUUID().toString()).withLeaderCallbacks(new LeaderCallbacks(() -> {}, this::lostLease, leader -> LogManager.getLogger(OperatorMain.class).info("{} holds the Lease", leader)))
                         .build());
               }
             });
@@ -216,7 +219,7 @@ public final class OperatorMain implements Callable<Integer> {
     operator.register(new ClusterReconciler(clients), this::configure);
     operator.register(new UserReconciler(clients), this::configure);
     var _ = Probes.serve(address, () -> operator.getRuntimeInfo().isStarted());
-    Runtime.getRuntime().addShutdownHook(new Thread(operator::stop));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> { stopping = true; operator.stop(); }));
     operator.start();
     LogManager.getLogger(OperatorMain.class)
         .info(
@@ -224,6 +227,14 @@ public final class OperatorMain implements Callable<Integer> {
             namespaces.isEmpty() ? "all namespaces" : String.join(", ", namespaces),
             client.getMasterUrl());
     return null;
+  }
+
+  /** Ends the process at once. Another operator may lead now, and the SDK would let this one work on. */
+  private void lostLease() {
+    if (!stopping) {
+      LogManager.getLogger(OperatorMain.class).error("the Lease could not be renewed, so the operator ends; Kubernetes starts it again");
+      Runtime.getRuntime().halt(1);
+    }
   }
 
   private <T extends HasMetadata> void configure(ControllerConfigurationOverrider<T> controller) {

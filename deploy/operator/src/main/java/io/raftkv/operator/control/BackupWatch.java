@@ -16,6 +16,7 @@ final class BackupWatch {
   private static final String PATH = "/admin/backups";
   private static final Duration QUESTION = Duration.ofSeconds(4);
   private static final Duration LONGEST = Duration.ofHours(2);
+  private static final Duration CALM = Duration.ofMinutes(1);
   private static final Duration RETRY = Duration.ofSeconds(10);
 
   private final Scope scope;
@@ -25,6 +26,9 @@ final class BackupWatch {
 
   /** A request for a backup. A restarted operator asks again, so a trigger may get two backups. */
   record Attempt(String trigger, int timeline, Instant began, CompletableFuture<Reply> answer) {}
+
+  /** The leader's answer about its backups, and the time until which it is used. */
+  record Answer(String circumstances, Instant until, Reply state) {}
 
   BackupWatch(Scope scope, Memory memory) {
     this.scope = scope;
@@ -41,7 +45,7 @@ final class BackupWatch {
     if (leader == null || scope.spec().backup().place().isEmpty()) {
       return ledger;
     }
-    Reply state = leader.call("GET", PATH, null, QUESTION).join();
+    Reply state = state(leader, serving.nodes().leader() + " " + scope.cluster().getMetadata().getGeneration());
     note(state);
     if (!state.text("failure").isEmpty()) {
       failure = "the backup to " + state.text("place") + " failed: " + state.text("failure");
@@ -59,6 +63,8 @@ final class BackupWatch {
     Reply answer = attempt == null ? null : attempt.answer().getNow(null);
     if (answer != null && answer.ok()) {
       note(answer);
+      failure = null;
+      memory.backupState = null;
       memory.backupFailure = null;
       scope
           .kube()
@@ -84,6 +90,18 @@ final class BackupWatch {
     }
     failure = memory.backupFailure != null ? memory.backupFailure : failure;
     return ledger;
+  }
+
+  /** Returns the leader's last answer, or asks anew. Each question is a line in the node's audit log. */
+  private Reply state(StoreClient.Endpoint leader, String circumstances) {
+    Answer known = memory.backupState;
+    if (known != null && known.circumstances().equals(circumstances) && scope.now().isBefore(known.until())) {
+      return known.state();
+    }
+    Reply state = leader.call("GET", PATH, null, QUESTION).join();
+    boolean calm = state.status() == 404 || (!state.text("newest").isEmpty() && state.text("failure").isEmpty());
+    memory.backupState = new Answer(circumstances, scope.now().plus(calm ? CALM : QUESTION), state);
+    return state;
   }
 
   private void note(Reply state) {

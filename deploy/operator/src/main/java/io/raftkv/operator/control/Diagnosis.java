@@ -1,5 +1,7 @@
 package io.raftkv.operator.control;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
@@ -47,6 +49,10 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
    */
   private static final long LAG_MAX = 256;
 
+  /** The exit code after SIGKILL. The log does not explain such an end. */
+  private static final int KILLED = 137;
+
+  private static final ObjectMapper JSON = new ObjectMapper();
   private static final String REFUSAL = "kvstore: cannot start: ";
   private static final Pattern DAMAGE =
       Pattern.compile(
@@ -227,7 +233,7 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
             .findFirst()
             .map(line -> line.substring(REFUSAL.length()))
             .orElse(null);
-    String last = lines.isEmpty() ? "no message" : lines.getLast();
+    String last = lines.isEmpty() ? "no message" : message(lines.getLast());
     if ("OOMKilled".equals(end.getReason())
         || last.contains("out of memory")
         || last.contains("OutOfMemoryError")) {
@@ -240,14 +246,20 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
       // The server's advice after the semicolon is for people without an operator.
       return Kind.DAMAGED.because("its data cannot be used: " + refusal.replaceFirst(";.*", ""));
     }
-    return Kind.CRASH.because(
-        (refusal != null
-            ? "the server cannot start: " + refusal
-            : "the server ended with exit code "
-                + end.getExitCode()
-                + (runsAgain ? ", and starts again" : "")
-                + "; its last message: "
-                + last));
+    if (refusal != null) {
+      return Kind.CRASH.because("the server cannot start: " + refusal);
+    }
+    String how = end.getExitCode() == KILLED ? "was killed" : "ended with exit code " + end.getExitCode() + " after the message: " + last;
+    return Kind.CRASH.because("the server " + how + (runsAgain ? "; it starts again" : ""));
+  }
+
+  /** Returns the text of a log line, which may be JSON. */
+  private static String message(String line) {
+    try {
+      return JSON.readTree(line).path("message").asText(line);
+    } catch (JsonProcessingException plainText) {
+      return line;
+    }
   }
 
   /**

@@ -22,6 +22,8 @@ final class Memory {
   /** The backup that was asked for, until its answer has been used. */
   BackupWatch.@Nullable Attempt backup;
 
+  BackupWatch.@Nullable Answer backupState;
+
   /** The reason why the last backup for a trigger failed. */
   @Nullable String backupFailure;
 }

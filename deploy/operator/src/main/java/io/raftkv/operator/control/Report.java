@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 record Report(Situation situation, Step step, boolean serves, List<Problem> others) {
   /** The time for which a node may be away before the cluster counts as degraded. */
-  private static final Duration SLOW = Duration.ofMinutes(1);
+  private static final Duration SLOW = Duration.ofMinutes(2);
 
   /**
    * The time for which no node may serve before the quorum counts as lost. Elections are shorter.

@@ -66,7 +66,7 @@ final class DiagnosisTest {
     assertTrue(
         crash("kvstore: cannot start: out of memory (Java heap space)").startsWith("OutOfMemory"));
     assertEquals(
-        "NodeCrashed: the server ended with exit code 1; its last message: kvstore: unknown variable",
+        "NodeCrashed: the server ended with exit code 1 after the message: kvstore: unknown variable",
         crash("first\\nkvstore: unknown variable"));
   }
 
