@@ -1,11 +1,11 @@
 package io.raftkv.operator;
 
-import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.OperatorException;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
@@ -211,7 +211,14 @@ public final class OperatorMain implements Callable<Integer> {
                             leaseNamespace != null
                                 ? leaseNamespace
                                 : Objects.requireNonNullElse(config.getNamespace(), "default"))
-                        .withIdentity(identity != null ? identity : UUID.randomUUID().toString()).withLeaderCallbacks(new LeaderCallbacks(() -> {}, this::lostLease, leader -> LogManager.getLogger(OperatorMain.class).info("{} holds the Lease", leader)))
+                        .withIdentity(identity != null ? identity : UUID.randomUUID().toString())
+                        .withLeaderCallbacks(
+                            new LeaderCallbacks(
+                                () -> {},
+                                this::lostLease,
+                                leader ->
+                                    LogManager.getLogger(OperatorMain.class)
+                                        .info("{} holds the Lease", leader)))
                         .build());
               }
             });
@@ -219,7 +226,13 @@ public final class OperatorMain implements Callable<Integer> {
     operator.register(new ClusterReconciler(clients), this::configure);
     operator.register(new UserReconciler(clients), this::configure);
     var _ = Probes.serve(address, () -> operator.getRuntimeInfo().isStarted());
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> { stopping = true; operator.stop(); }));
+    Runtime.getRuntime()
+        .addShutdownHook(
+            new Thread(
+                () -> {
+                  stopping = true;
+                  operator.stop();
+                }));
     operator.start();
     LogManager.getLogger(OperatorMain.class)
         .info(
@@ -229,10 +242,15 @@ public final class OperatorMain implements Callable<Integer> {
     return null;
   }
 
-  /** Ends the process at once. Another operator may lead now, and the SDK would let this one work on. */
+  /**
+   * Ends the process at once. Another operator may lead now, and the SDK would let this one work
+   * on.
+   */
   private void lostLease() {
     if (!stopping) {
-      LogManager.getLogger(OperatorMain.class).error("the Lease could not be renewed, so the operator ends; Kubernetes starts it again");
+      LogManager.getLogger(OperatorMain.class)
+          .error(
+              "the Lease could not be renewed, so the operator ends; Kubernetes starts it again");
       Runtime.getRuntime().halt(1);
     }
   }

@@ -45,7 +45,9 @@ final class BackupWatch {
     if (leader == null || scope.spec().backup().place().isEmpty()) {
       return ledger;
     }
-    Reply state = state(leader, serving.nodes().leader() + " " + scope.cluster().getMetadata().getGeneration());
+    Reply state =
+        state(
+            leader, serving.nodes().leader() + " " + scope.cluster().getMetadata().getGeneration());
     note(state);
     if (!state.text("failure").isEmpty()) {
       failure = "the backup to " + state.text("place") + " failed: " + state.text("failure");
@@ -92,14 +94,21 @@ final class BackupWatch {
     return ledger;
   }
 
-  /** Returns the leader's last answer, or asks anew. Each question is a line in the node's audit log. */
+  /**
+   * Returns the leader's last answer, or asks anew. Each question is a line in the node's audit
+   * log.
+   */
   private Reply state(StoreClient.Endpoint leader, String circumstances) {
     Answer known = memory.backupState;
-    if (known != null && known.circumstances().equals(circumstances) && scope.now().isBefore(known.until())) {
+    if (known != null
+        && known.circumstances().equals(circumstances)
+        && scope.now().isBefore(known.until())) {
       return known.state();
     }
     Reply state = leader.call("GET", PATH, null, QUESTION).join();
-    boolean calm = state.status() == 404 || (!state.text("newest").isEmpty() && state.text("failure").isEmpty());
+    boolean calm =
+        state.status() == 404
+            || (!state.text("newest").isEmpty() && state.text("failure").isEmpty());
     memory.backupState = new Answer(circumstances, scope.now().plus(calm ? CALM : QUESTION), state);
     return state;
   }

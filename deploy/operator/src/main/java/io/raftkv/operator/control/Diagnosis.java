@@ -1,8 +1,8 @@
 package io.raftkv.operator.control;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
@@ -249,7 +249,10 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
     if (refusal != null) {
       return Kind.CRASH.because("the server cannot start: " + refusal);
     }
-    String how = end.getExitCode() == KILLED ? "was killed" : "ended with exit code " + end.getExitCode() + " after the message: " + last;
+    String how =
+        end.getExitCode() == KILLED
+            ? "was killed"
+            : "ended with exit code " + end.getExitCode() + " after the message: " + last;
     return Kind.CRASH.because("the server " + how + (runsAgain ? "; it starts again" : ""));
   }
 

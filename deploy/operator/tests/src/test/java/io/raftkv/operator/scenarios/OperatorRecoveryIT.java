@@ -1,0 +1,238 @@
+package io.raftkv.operator.scenarios;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import io.raftkv.operator.rig.Await;
+import io.raftkv.operator.rig.Rig;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Scenarios in which data, users or objects get lost, each in its own namespace. */
+@EnabledIfSystemProperty(
+    named = "raftkv.operator.all",
+    matches = "true",
+    disabledReason = "make test-operator runs these scenarios")
+final class OperatorRecoveryIT {
+  @RegisterExtension static final Rig RIG = new Rig();
+
+  private static final AtomicInteger TESTS = new AtomicInteger();
+
+  private final Cluster cluster = new Cluster(RIG, "test" + TESTS.incrementAndGet());
+
+  @BeforeAll
+  static void installTheOperator() throws IOException {
+    Operator.install(RIG);
+  }
+
+  @BeforeEach
+  void createNamespace(TestInfo test) {
+    RIG.step(test.getDisplayName() + " in " + cluster.namespace());
+    RIG.createNamespace(cluster.namespace());
+  }
+
+  @AfterEach
+  void deleteNamespace() {
+    RIG.client().namespaces().withName(cluster.namespace()).delete();
+    Await.until(Rig.PATIENCE, "the end of all pods", () -> cluster.pods().isEmpty());
+  }
+
+  @Test
+  void shardsSurviveScalingDamageAndARestore() throws IOException {
+    cluster.create("replicas: 4\nbackup: {existingClaim: backups}\nrestore: {keepOldClaims: 0s}");
+    cluster.awaitSettled(4);
+    try (StoreClient client = cluster.connect("");
+        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+      for (String prefix : List.of("steady-", "other-")) {
+        client.json("POST", "/cluster/shards", "{\"prefix\":\"" + prefix + "\"}");
+        Await.until(
+            Rig.PATIENCE,
+            "the shard " + prefix,
+            () ->
+                shards(client).stream()
+                    .allMatch(shard -> shard.path("stage").asText().equals("serving")));
+      }
+      assertTrue(
+          shards(client).toString().contains("store-3"), "the last node must have a replica");
+      cluster.edit("replicas: 3");
+      cluster.awaitSettled(3);
+      RIG.faults().damageVolume(cluster.pods().getFirst());
+      cluster.resource().awaitCause("Degraded", true, "store-0");
+      cluster.awaitSettled(3);
+      int saved = steady.written();
+      cluster.takeBackup("now");
+      cluster.edit("restore: {from: /backups}");
+      cluster.awaitSettled(3);
+      assertEquals(
+          List.of(3, 3),
+          shards(client).stream().map(shard -> shard.path("members").size()).toList());
+      steady.assertServed();
+      SteadyClient.assertKept(client, 1, saved);
+      RIG.step(steady.toString());
+    }
+  }
+
+  private static List<JsonNode> shards(StoreClient client) throws IOException {
+    return client.json("GET", "/cluster/shards", "").path("shards").valueStream().skip(1).toList();
+  }
+
+  @Test
+  void aRestoreKeepsThePresentCredentialsAndBringsBackNoOldOnes() throws IOException {
+    cluster.create(
+        "replicas: 1\nauth: {enabled: true}\nbackup: {existingClaim: backups}\nusers: [{name: ann}, {name: gone}]");
+    cluster.awaitSettled(1);
+    Map<String, String> oldAnn = cluster.secret("store-ann");
+    Map<String, String> gone = cluster.secret("store-gone");
+    String backup = cluster.takeBackup("now");
+    cluster.edit("users: [{name: ann, rotation: b, rotationGrace: 0s}, {name: bob, role: admin}]");
+    cluster.awaitSettled(1);
+    assertEquals(List.of(401, 401), List.of(status(oldAnn), status(gone)));
+    Map<String, String> ann = cluster.secret("store-ann");
+    Map<String, String> bob = cluster.secret("store-bob");
+    changeAdminPassword();
+    cluster.edit("restore: {from: '" + backup + "'}");
+    assertEquals(backup, cluster.awaitSettled(1).path("restoredFrom").asText());
+    assertEquals(
+        List.of(401, 401, 200, 200),
+        List.of(status(oldAnn), status(gone), status(ann), status(bob)));
+    assertEquals(ann, cluster.secret("store-ann"));
+    cluster.connectAsAdmin().close();
+    assertEquals(2, cluster.claims().size(), "the old claim stays for a day");
+  }
+
+  private static int status(Map<String, String> user) {
+    try (StoreClient client = StoreClient.ofUser(RIG, user)) {
+      return client.answer("GET", "/auth/me", "").statusCode();
+    }
+  }
+
+  private void changeAdminPassword() throws IOException {
+    String before = Objects.requireNonNull(cluster.secret("store-auth").get("admin_password"));
+    try (StoreClient admin = cluster.connectAsAdmin()) {
+      admin.json(
+          "PUT",
+          "/auth/password",
+          StoreClient.JSON.writeValueAsString(
+              Map.of("old_password", before, "new_password", "another long one")));
+    }
+    cluster.resource().awaitCause("Degraded", true, "AdminLoginRefused");
+    RIG.client()
+        .secrets()
+        .inNamespace(cluster.namespace())
+        .withName("store-auth")
+        .patch(
+            PatchContext.of(PatchType.JSON_MERGE),
+            "{\"stringData\":{\"admin_password\":\"another long one\"}}");
+    cluster.awaitSettled(1);
+  }
+
+  @Test
+  void deletedObjectsComeBackAndTheDataStay() throws IOException {
+    cluster.create("replicas: 3");
+    cluster.awaitSettled(3);
+    var client = RIG.client();
+    try (StoreClient reader = cluster.connect("");
+        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+      assertEquals(201, reader.answer("PUT", "/keys/precious", "saved").statusCode());
+      List<String> before = claimUids();
+      client.configMaps().inNamespace(cluster.namespace()).withName("store-state").delete();
+      client
+          .persistentVolumeClaims()
+          .inNamespace(cluster.namespace())
+          .withName("data-store-1")
+          .delete();
+      client.resource(cluster.pod("store-1")).delete();
+      client
+          .resource(cluster.pod("store-2"))
+          .patch(
+              PatchContext.of(PatchType.JSON_MERGE),
+              "{\"metadata\":{\"annotations\":{\"raftkv.io/replace\":\"true\"}}}");
+      Await.until(
+          Rig.PATIENCE,
+          "two new claims",
+          () -> claimUids().stream().filter(uid -> !before.contains(uid)).count() == 2);
+      cluster.awaitSettled(3);
+      RIG.faults().wipeVolume(cluster.pod("store-2"));
+      cluster.resource().awaitCause("Degraded", true, "store-2");
+      cluster.awaitSettled(3);
+      steady.assertServed();
+      SteadyClient.assertKept(reader, 1, steady.written());
+    }
+    cluster.resource().delete();
+    Await.until(Rig.PATIENCE, "the end of all pods", () -> cluster.pods().isEmpty());
+    cluster
+        .resource()
+        .create(
+            "{version: " + Rig.VERSION + ", preStopSeconds: 0, storage: {whenDeleted: Delete}}");
+    cluster.awaitSettled(3);
+    try (StoreClient reader = cluster.connect("")) {
+      assertEquals("saved", reader.answer("GET", "/keys/precious", "").body());
+    }
+    cluster.resource().delete();
+    Await.until(Rig.PATIENCE, "the end of all claims", () -> cluster.claims().isEmpty());
+  }
+
+  private List<String> claimUids() {
+    return cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList();
+  }
+
+  @Test
+  void namesAMissingSecretAWrongSettingAndAFailedBackup() throws IOException {
+    cluster.create("replicas: 1\nbackup: {to: 's3://bucket', existingSecret: s3}");
+    cluster.resource().awaitCause("Degraded", true, "SecretMissing: the Secret s3");
+    RIG.client()
+        .resource(
+            new SecretBuilder()
+                .withNewMetadata()
+                .withNamespace(cluster.namespace())
+                .withName("s3")
+                .endMetadata()
+                .addToStringData("AWS_ACCESS_KEY_ID", "a")
+                .addToStringData("AWS_SECRET_ACCESS_KEY", "b")
+                .build())
+        .create();
+    // The endpoint is the pod's own loopback address, at a port where nothing listens.
+    cluster.edit("config: {cache.max_size: many, backup.s3_endpoint: 'http://127.0.0.1:1'}");
+    cluster.resource().awaitCause("Degraded", true, "NodeCrashed: .*cache.max_size");
+    cluster.edit("{config: {cache.max_size: 10}, backup: {trigger: now}}");
+    JsonNode status =
+        cluster.resource().awaitCause("Degraded", true, "BackupFailed: .*s3://bucket");
+    assertTrue(Resource.is(status, "Ready", true), status.toString());
+    cluster.edit("backup: {to: '', existingClaim: backups}");
+    assertEquals("now", cluster.awaitSettled(1).at("/lastBackup/trigger").asText());
+  }
+
+  @Test
+  void tlsIsSwitchedOnAndOutlivesItsFirstAuthority() throws IOException {
+    cluster.create("replicas: 3");
+    cluster.awaitSettled(3);
+    cluster.edit(
+        "{auth: {enabled: true}, tls: {enabled: true, validity: 40s, authorityValidity: 75s}}");
+    cluster.awaitSettled(3);
+    String first = Objects.requireNonNull(cluster.secret("store-tls").get("ca.crt"));
+    Await.until(
+        Rig.PATIENCE,
+        "the end of the first authority",
+        () -> !String.valueOf(cluster.secret("store-tls").get("ca.crt")).contains(first));
+    // Restarted nodes must open new connections to each other.
+    cluster.edit("podAnnotations: {restarted: once}");
+    cluster.awaitSettled(3);
+    try (StoreClient admin = cluster.connectAsAdmin()) {
+      assertEquals(cluster.podNames(), admin.members());
+    }
+  }
+}
