@@ -1,6 +1,7 @@
 package io.raftkv.application.edge;
 
 import io.raftkv.application.api.Accounts;
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
@@ -26,6 +27,7 @@ public record UseCases(
     Accounts accounts,
     Roles roles,
     Snapshots snapshots,
+    Backups backups,
     NodeInspection node,
     Cluster cluster,
     Shards shards,

@@ -17,6 +17,7 @@ import io.raftkv.bootstrap.backup.BackupJournal;
 import io.raftkv.bootstrap.backup.VerifiedFormat;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.fault.IoReason;
 import io.raftkv.bootstrap.metrics.BackupMeters;
 import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Singleton;
@@ -72,6 +73,7 @@ final class BackupModule {
             every,
             clock,
             () -> cluster.leadership().isLeader(),
-            new BackupJournal(place.describe(), meters.get())));
+            new BackupJournal(place.describe(), meters.get()),
+            IoReason::of));
   }
 }

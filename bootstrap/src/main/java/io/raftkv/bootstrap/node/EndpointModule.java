@@ -13,12 +13,14 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.application.api.AccessControl;
 import io.raftkv.application.api.Accounts;
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.Roles;
 import io.raftkv.application.api.Sessions;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.Snapshots;
+import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.edge.Entrance;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
@@ -72,6 +74,7 @@ interface EndpointModule {
       Accounts accounts,
       Roles roles,
       Snapshots snapshots,
+      Optional<BackupSchedule> schedule,
       NodeState node,
       Cluster cluster,
       Shards shards,
@@ -82,6 +85,7 @@ interface EndpointModule {
         accounts,
         roles,
         snapshots,
+        schedule.isPresent() ? schedule.get() : Backups.NONE,
         node,
         cluster,
         shards,

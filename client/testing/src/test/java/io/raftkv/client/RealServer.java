@@ -3,6 +3,7 @@ package io.raftkv.client;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcOptions;
 import io.raftkv.adapters.grpc.GrpcTls;
+import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
@@ -85,6 +86,7 @@ final class RealServer implements AutoCloseable {
             access.accounts(),
             access.roles(),
             new LogSnapshots(log),
+            Backups.NONE,
             new Node(),
             cluster,
             shards,
