@@ -216,7 +216,7 @@ final class FolderEncryptionTest {
     OFF
   }
 
-  /** After the power loss, the operator either goes on with the change, or takes it back. */
+  /** The operator either goes on with the change after the power loss, or takes it back. */
   @ParameterizedTest
   @EnumSource(Change.class)
   void aPowerLossAtAnyMomentLosesNothing(Change change) throws IOException {
