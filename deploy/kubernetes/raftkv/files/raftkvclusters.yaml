@@ -151,7 +151,27 @@ spec:
                   description: More environment variables of the server, in the format of Kubernetes.
                   type: array
                   default: []
-                  items: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                  items:
+                    type: object
+                    required: [name]
+                    properties:
+                      name: {type: string, minLength: 1}
+                      value: {type: string}
+                      valueFrom:
+                        type: object
+                        properties:
+                          secretKeyRef:
+                            type: object
+                            required: [name, key]
+                            properties: {name: {type: string}, key: {type: string}, optional: {type: boolean}}
+                          configMapKeyRef:
+                            type: object
+                            required: [name, key]
+                            properties: {name: {type: string}, key: {type: string}, optional: {type: boolean}}
+                          fieldRef:
+                            type: object
+                            required: [fieldPath]
+                            properties: {apiVersion: {type: string}, fieldPath: {type: string}}
                 tls:
                   description: TLS for clients and between the nodes.
                   type: object
@@ -422,7 +442,14 @@ spec:
                   description: The tolerations of the pods.
                   type: array
                   default: []
-                  items: {type: object, x-kubernetes-preserve-unknown-fields: true}
+                  items:
+                    type: object
+                    properties:
+                      key: {type: string}
+                      operator: {type: string}
+                      value: {type: string}
+                      effect: {type: string}
+                      tolerationSeconds: {type: integer, format: int64}
                 priorityClassName:
                   description: The priority class of the pods.
                   type: string

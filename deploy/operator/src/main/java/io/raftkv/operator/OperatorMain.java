@@ -269,6 +269,11 @@ public final class OperatorMain implements Callable<Integer> {
     }
   }
 
+  private static Throwable firstCause(Throwable fault) {
+    Throwable cause = fault.getCause();
+    return cause == null ? fault : firstCause(cause);
+  }
+
   private @Nullable String obstacle(KubernetesClient client, Class<? extends HasMetadata> type) {
     try {
       var _ =
@@ -287,7 +292,11 @@ public final class OperatorMain implements Callable<Integer> {
                 + fault.getStatus().getMessage()
                 + "; give it the rights of the chart's operator-rules.yaml, or choose a --namespace";
         default ->
-            "Kubernetes does not answer at " + client.getMasterUrl() + "; check --kubeconfig";
+            "no list of resources comes from "
+                + client.getMasterUrl()
+                + " ("
+                + firstCause(fault)
+                + "); check --kubeconfig";
       };
     }
   }

@@ -7,6 +7,7 @@ import io.raftkv.operator.store.Reply;
 import io.raftkv.operator.store.StoreClient;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ final class BackupWatch {
   private @Nullable String failure;
 
   /** A request for a backup. A restarted operator asks again, so a trigger may get two backups. */
-  record Attempt(String trigger, int timeline, Instant began, CompletableFuture<Reply> answer) {}
+  record Attempt(List<Object> purpose, Instant began, CompletableFuture<Reply> answer) {}
 
   /** The leader's answer about its backups, and the time until which it is used. */
   record Answer(String circumstances, Instant until, Reply state) {}
@@ -53,8 +54,9 @@ final class BackupWatch {
       failure = "the backup to " + state.text("place") + " failed: " + state.text("failure");
     }
     String trigger = scope.spec().backup().trigger();
+    List<Object> purpose = List.of(trigger, timeline, scope.spec().backup().place());
     Attempt attempt = memory.backup;
-    if (attempt != null && (!attempt.trigger().equals(trigger) || attempt.timeline() != timeline)) {
+    if (attempt != null && !attempt.purpose().equals(purpose)) {
       attempt = null;
       memory.backup = null;
       memory.backupFailure = null;
@@ -87,8 +89,7 @@ final class BackupWatch {
     if (hasPlace
         && (attempt == null
             || (answer != null && scope.now().isAfter(attempt.began().plus(RETRY))))) {
-      memory.backup =
-          new Attempt(trigger, timeline, scope.now(), leader.call("POST", PATH, null, LONGEST));
+      memory.backup = new Attempt(purpose, scope.now(), leader.call("POST", PATH, null, LONGEST));
     }
     failure = memory.backupFailure != null ? memory.backupFailure : failure;
     return ledger;

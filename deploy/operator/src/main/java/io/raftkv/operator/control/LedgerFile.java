@@ -69,9 +69,7 @@ final class LedgerFile {
     }
     ClusterStatus status = scope.cluster().getStatus();
     Integer number =
-        status != null && status.timeline() != null
-            ? status.timeline()
-            : sizes.size() == 1 ? sizes.firstKey() : null;
+        sizes.size() == 1 ? sizes.firstKey() : status == null ? null : status.timeline();
     Integer size = number == null ? null : sizes.get(number);
     if (number == null || size == null || sizes.lastKey() > number) {
       throw new Blocked(

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,6 +36,16 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
    */
   private static final Duration ELECTION = Duration.ofSeconds(10);
 
+  /** The problems with which a node may never return. */
+  private static final Set<Problem.Kind> LOSSES =
+      Set.of(
+          Problem.Kind.DAMAGED,
+          Problem.Kind.CLAIM_LOST,
+          Problem.Kind.UNREACHABLE,
+          Problem.Kind.UNSCHEDULABLE,
+          Problem.Kind.MOUNT,
+          Problem.Kind.DISK_FAILED);
+
   private NodeSet serving() {
     Ledger.Timeline serving = situation.ledger().serving();
     return serving == null ? NodeSet.EMPTY : situation.nodes(serving.number());
@@ -49,13 +60,13 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
 
   List<Condition> conditions(Conditions conditions) {
     Condition ready = ready(conditions);
-    List<Problem> problems = problems(ready);
     Condition progressing =
         conditions.of(
             "Progressing",
             !(step.action() instanceof Step.Rest) && !situation.spec().paused(),
             step.reason(),
             step.message());
+    List<Problem> problems = problems(ready, progressing);
     Condition degraded =
         problems.isEmpty()
             ? conditions.of("Degraded", false, "Healthy", "nothing is wrong")
@@ -103,14 +114,29 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
                 .stream().map(Node::describe).collect(Collectors.joining(". ")));
   }
 
-  private List<Problem> problems(Condition ready) {
+  private List<Problem> problems(Condition ready, Condition progressing) {
     List<Problem> problems = new ArrayList<>();
     if (situation.ledger().serving() != null
         && !serves
-        && Instant.parse(ready.getLastTransitionTime()).plus(ELECTION).isBefore(situation.now())) {
+        && hasLasted(ready, restarts() ? SLOW : ELECTION)) {
+      boolean dataLost =
+          serving().first(node -> node.problem() != null && LOSSES.contains(node.problem().kind()))
+              != null;
       problems.add(
           Problem.Kind.QUORUM_LOST.because(
-              "no quorum serves, and the operator gives up no data by itself; bring the nodes back, or set spec.restore.from"));
+              "no quorum serves"
+                  + (dataLost
+                      ? ", and the operator gives up no data by itself; bring the nodes back, or set spec.restore.from"
+                      : "")));
+    }
+    if (serves
+        && serving().first(node -> node.pod() != null && node.pod().answers()) == null
+        && Conditions.holds(progressing)
+        && hasLasted(progressing, ELECTION)) {
+      problems.add(
+          Problem.Kind.UNREACHABLE.because(
+              "the pods are ready, but none answers the operator; "
+                  + serving().nodes().getFirst().describe()));
     }
     if (situation.obstacle() != null) {
       problems.add(situation.obstacle());
@@ -124,7 +150,7 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
     if (check != null && check.current() && check.problem() != null && check.problem().lasts()) {
       problems.add(Problem.Kind.RESTORE.because(check.problem().message()));
     }
-    Stream.concat(serving().nodes().stream(), forming().nodes().stream())
+    Stream.concat(serving().where(node -> !isDismissed(node)).stream(), forming().nodes().stream())
         .filter(
             node ->
                 node.problem() != null
@@ -144,6 +170,30 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
                             + " is a member, but no node of this cluster; remove it by kvcli cluster remove")));
     problems.addAll(others);
     return problems;
+  }
+
+  /** Returns whether the node was sound, and has been removed on purpose. */
+  private boolean isDismissed(Node node) {
+    Ledger.Departure departure = situation.ledger().departure();
+    return departure != null
+        && departure.ordinal() == node.ordinal()
+        && departure.cause() != Ledger.Cause.LOST
+        && !node.member();
+  }
+
+  /** Returns whether each node that is down merely stops or starts. */
+  private boolean restarts() {
+    return serving()
+            .first(
+                node ->
+                    node.problem() != null
+                        && (node.problem().lasts()
+                            || node.problem().kind() == Problem.Kind.UNREACHABLE))
+        == null;
+  }
+
+  private boolean hasLasted(Condition condition, Duration time) {
+    return Instant.parse(condition.getLastTransitionTime()).plus(time).isBefore(situation.now());
   }
 
   /** Returns the serving nodes, followed by those that are being formed. */

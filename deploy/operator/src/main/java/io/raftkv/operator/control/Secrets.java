@@ -33,6 +33,8 @@ final class Secrets {
   private final ClusterSpec spec;
   private final Map<String, Map<String, String>> known = new HashMap<>();
 
+  private @Nullable Problem taken;
+
   Secrets(Scope scope) {
     this.scope = scope;
     kube = scope.kube();
@@ -61,7 +63,10 @@ final class Secrets {
     }
     // Running nodes need their certificate until the last of them has another spec.
     specs(ledger)
-        .filter(inUse -> inUse.tls().usesOwnAuthority())
+        .filter(
+            inUse ->
+                inUse.tls().usesOwnAuthority()
+                    && !names.tlsSecret(inUse).equals(spec.tls().existingSecret()))
         .findFirst()
         .ifPresent(this::renew);
   }
@@ -75,8 +80,16 @@ final class Secrets {
     String name = names.tlsSecret(rules);
     Secret authority = kube.secret(names.authoritySecret());
     Secret nodes = kube.secret(name);
-    scope.requireOwn(authority);
-    scope.requireOwn(nodes);
+    for (Secret present : Stream.of(authority, nodes).filter(Objects::nonNull).toList()) {
+      if (!Kube.belongs(present, names)) {
+        taken =
+            Problem.Kind.NAME_TAKEN.because(
+                "the Secret "
+                    + present.getMetadata().getName()
+                    + " exists, and the operator did not make it; delete it, or set spec.tls.existingSecret");
+        return;
+      }
+    }
     Map<String, String> authorities = renewal.authorities(Kube.entries(authority), scope.now());
     kube.write(
         authority, scope.metadata(names.authoritySecret(), scope.ownersOfData()), authorities);
@@ -115,6 +128,7 @@ final class Secrets {
     }
     ClusterSpec.Encryption encryption = spec.encryption();
     return Stream.of(
+            spec.tls().usesOwnAuthority() ? taken : null,
             lack(
                 "auth",
                 names.authSecret(spec),

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -74,8 +75,30 @@ final class Upkeep {
         && scope.now().isBefore(memory.surroundedAt.plus(REFRESH))) {
       return;
     }
+    Service service = surroundings.clientService(timeline);
+    try {
+      surround(service, timeline, size);
+    } catch (KubernetesClientException refusal) {
+      // A wrong annotation must not keep the operator from repairing nodes.
+      Service present =
+          refusal.getCode() == 403 || refusal.getCode() == 422
+              ? client.resource(service).get()
+              : null;
+      if (present == null
+          || !present.getSpec().getSelector().equals(service.getSpec().getSelector())) {
+        throw refusal;
+      }
+      problems.add(Problem.Kind.STEP.because(Kube.describe(refusal)));
+      await("Updating", "updating the Services and policies");
+      return;
+    }
+    memory.surrounded = state;
+    memory.surroundedAt = scope.now();
+  }
+
+  private void surround(Service service, int timeline, int size) {
     apply(surroundings.peerService());
-    apply(surroundings.clientService(timeline));
+    apply(service);
     apply(surroundings.budget(timeline, size));
     NetworkPolicy policy = surroundings.networkPolicy();
     if (scope.spec().networkPolicy().enabled()) {
@@ -86,8 +109,6 @@ final class Upkeep {
         client.resource(present).delete();
       }
     }
-    memory.surrounded = state;
-    memory.surroundedAt = scope.now();
   }
 
   private void apply(HasMetadata object) {

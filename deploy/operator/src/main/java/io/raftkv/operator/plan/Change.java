@@ -42,7 +42,14 @@ final class Change {
           "adding node " + (serving.size() + 1) + " of " + replicas);
     }
     if (serving.size() == replicas && outdated.isEmpty() && unwanted == null && isProven) {
-      return new Step(new Step.Rest(), "UpToDate", "the cluster is as its spec says");
+      return nodes.shards().stream()
+          .filter(shard -> shard.missing() > 0)
+          .findFirst()
+          .map(
+              shard ->
+                  Step.waiting(
+                      "Repairing", "waiting until shard " + shard.id() + " has all its replicas"))
+          .orElse(new Step(new Step.Rest(), "UpToDate", "the cluster is as its spec says"));
     }
     wait = untilSteady(reason);
     if (wait != null) {

@@ -70,7 +70,9 @@ public record Ledger(
     LOST
   }
 
-  /** A spec, and the shape of its pods. */
+  /**
+   * A spec, and the shape of its pods. A field that is new in the spec is null in older ledgers.
+   */
   public record Proven(Shape shape, ClusterSpec spec) {}
 
   Ledger withServing(Timeline timeline) {

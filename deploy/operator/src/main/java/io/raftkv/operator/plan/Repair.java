@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,7 +100,7 @@ final class Repair {
       boolean hasSpec = situation.obstacle() == null || ledger.proven() != null;
       if (hasSpec && (node.claim() == Node.Claim.BOUND || node.claim() == Node.Claim.PENDING)) {
         return new Step(
-            new Step.CreatePod(serving.number(), node.ordinal(), keepsProven()),
+            new Step.CreatePod(serving.number(), node.ordinal(), keepsProven(node)),
             reason,
             "starting " + node.name());
       }
@@ -111,13 +112,17 @@ final class Repair {
    * Returns whether a new pod gets the proven spec. Only one pod at a time tries a spec that may
    * not work.
    */
-  private boolean keepsProven() {
+  private boolean keepsProven(Node node) {
     if (ledger.proven() == null || wanted.equals(proven)) {
       return ledger.proven() != null && frozen;
     }
-    return wanted.mode().equals(proven.mode())
-        && !works(wanted)
-        && nodes.first(node -> node.pod() != null && !node.runs(proven) && !node.answers()) != null;
+    // A node without a pod may be the one on trial, since Kubernetes may have refused its pod.
+    Predicate<Node> onTrial =
+        other ->
+            other.pod() == null
+                ? other.claim() == Node.Claim.BOUND && other.ordinal() > node.ordinal()
+                : !other.runs(proven) && !other.answers();
+    return wanted.mode().equals(proven.mode()) && !works(wanted) && nodes.first(onTrial) != null;
   }
 
   private boolean works(Shape shape) {
@@ -175,7 +180,11 @@ final class Repair {
         return Leaving.begin(ledger, node, Ledger.Cause.SURPLUS, problem.message());
       }
       if (isLost(node, problem)) {
-        return Leaving.begin(ledger, node, Ledger.Cause.LOST, problem.message());
+        return Leaving.begin(
+            ledger,
+            node,
+            Ledger.Cause.LOST,
+            node.claim() == Node.Claim.DELETING ? "its claim was deleted" : problem.message());
       }
     }
     return null;

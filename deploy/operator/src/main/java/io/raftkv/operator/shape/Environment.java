@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -44,10 +43,7 @@ public final class Environment {
       }
     }
     for (EnvVar variable : spec.extraEnv()) {
-      String name = Objects.requireNonNullElse(variable.getName(), "");
-      if (name.isEmpty()) {
-        return "spec.extraEnv has a variable without a name";
-      }
+      String name = variable.getName();
       if (name.startsWith(PREFIX)
           && RESERVED
               .matcher(name.substring(PREFIX.length()).replace("__", ".").toLowerCase(Locale.ROOT))
@@ -99,8 +95,9 @@ public final class Environment {
     return variables;
   }
 
-  private static String text(Object value) {
+  private static String text(@Nullable Object value) {
     return switch (value) {
+      case null -> "";
       case List<?> values ->
           values.stream().map(Environment::text).collect(Collectors.joining(","));
       case Double number -> BigDecimal.valueOf(number).stripTrailingZeros().toPlainString();

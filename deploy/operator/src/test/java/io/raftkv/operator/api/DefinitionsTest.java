@@ -33,6 +33,14 @@ final class DefinitionsTest {
     compare("status", UserStatus.class, Specs.USER.path("status"), false);
   }
 
+  /** One resource that the operator cannot read would stop its watch of all resources. */
+  @Test
+  void onlySettingsMayHaveAnyForm() {
+    assertEquals(
+        List.of(Specs.CLUSTER.at("/spec/properties/config/additionalProperties")),
+        Specs.CLUSTER.findParents("x-kubernetes-preserve-unknown-fields"));
+  }
+
   @Test
   void theManualNamesEachFieldOfTheSpec() throws IOException {
     String manual = Files.readString(Path.of("../../docs/operator.md"));

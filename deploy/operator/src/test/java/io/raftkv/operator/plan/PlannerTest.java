@@ -76,6 +76,14 @@ final class PlannerTest {
   }
 
   @Test
+  void aPodThatKubernetesRefusesKeepsNoOtherPodAway() {
+    World world = formed(3);
+    world.server("t1-1").shape = null;
+    world.server("t1-2").shape = null;
+    assertEquals(new Step.CreatePod(1, 1, true), Planner.next(with(world, "version: v2")).action());
+  }
+
+  @Test
   void addsOneNodeAfterTheOther() {
     World world = formed(3);
     assertRests(world.edit("replicas: 5"));

@@ -147,8 +147,7 @@ final class PodsTest {
       value = {
         "config: {raft.bootstrap: true}|manages",
         "config: {raft: {a: 1}}|not the name of a setting",
-        "extraEnv: [{name: RAFTKV_STORAGE__DATA_DIR}]|manages",
-        "extraEnv: [{value: a}]|without a name"
+        "extraEnv: [{name: RAFTKV_STORAGE__DATA_DIR}]|manages"
       })
   void refusesSettingsThatWouldBreakTheCluster(String fields, String cause) {
     assertTrue(String.valueOf(Environment.objection(Specs.cluster(fields))).contains(cause));

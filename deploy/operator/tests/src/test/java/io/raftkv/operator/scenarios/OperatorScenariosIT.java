@@ -202,6 +202,7 @@ final class OperatorScenariosIT {
     cluster.create("paused: true\nstorage: {size: 2Gi}");
     assertRefused("spec.replicas", () -> resource.edit("replicas: 0"));
     assertRefused("unknown field", () -> resource.edit("replikas: 5"));
+    assertRefused("integer", () -> resource.edit("tolerations: [{tolerationSeconds: soon}]"));
     assertRefused("cannot shrink", () -> resource.edit("storage: {size: 1Gi}"));
     assertRefused("auth.enabled", () -> resource.edit("users: [{name: ann}]"));
     assertRefused("renewBefore", () -> resource.edit("tls: {validity: 1h, renewBefore: 2h}"));
