@@ -384,7 +384,7 @@ spec:
                   properties:
                     enabled:
                       description: >-
-                        Whether new data are encrypted. To switch encryption off, set this to false and leave the key
+                        Whether the data are encrypted. To switch encryption off, set this to false and leave the key
                         in place.
                       type: boolean
                       default: true
@@ -397,8 +397,8 @@ spec:
                       pattern: '^([a-z0-9]([-a-z0-9.]*[a-z0-9])?)?$'
                     key:
                       description: >-
-                        The key in a key service, such as aws-kms:ARN or vault:URL. It takes the place of the entry
-                        keys.
+                        The key in a key service, such as aws-kms:ARN or vault:URL. The keys of existingSecret then only
+                        decrypt, which moves a cluster from a Secret to a key service.
                       type: string
                       default: ''
                       maxLength: 2048

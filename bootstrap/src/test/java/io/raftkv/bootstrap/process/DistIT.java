@@ -26,8 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class DistIT {
   private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:|#)([^)#]+)");
 
-  /** The name of a file in deploy. Only the sources contain deploy/docker. */
-  private static final Pattern DEPLOYED = Pattern.compile("\\bdeploy/(?!docker)[\\w./-]*\\w");
+  /** The name of a file in deploy. Only the sources contain the folders docker and operator. */
+  private static final Pattern DEPLOYED =
+      Pattern.compile("\\bdeploy/(?!docker|operator)[\\w./-]*\\w");
 
   @TempDir Path folder;
 

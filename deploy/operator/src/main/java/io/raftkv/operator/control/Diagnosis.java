@@ -57,6 +57,11 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
   private static final Pattern DAMAGE =
       Pattern.compile(
           "folders away|empty the folder of one|bring the data folder back|/data/\\S+ is (corrupt|damaged)");
+
+  /** The words of a start that lacks its master key. A new volume would not help, but lose data. */
+  private static final Pattern MASTER_KEY =
+      Pattern.compile("is encrypted with the master key|encryption cannot be switched on");
+
   private static final Set<String> IMAGE =
       Set.of(
           "ErrImagePull",
@@ -241,6 +246,9 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
     }
     if (container.equals(Pods.RESTORE)) {
       return Kind.RESTORE.because("the backup cannot be restored: " + last);
+    }
+    if (refusal != null && MASTER_KEY.matcher(refusal).find()) {
+      return Kind.MASTER_KEY.because("the server cannot start: " + refusal);
     }
     if (refusal != null && DAMAGE.matcher(refusal).find()) {
       // The server's advice after the semicolon is for people without an operator.

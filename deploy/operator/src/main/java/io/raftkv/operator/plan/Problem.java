@@ -28,6 +28,7 @@ public record Problem(Kind kind, String message) {
     DAMAGED("DataDamaged", Effect.LASTS),
     IMAGE("ImagePullFailed", Effect.STOPS),
     CONTAINER("ContainerCannotStart", Effect.STOPS),
+    MASTER_KEY("MasterKeyUnusable", Effect.STOPS),
     UNSCHEDULABLE("Unschedulable", Effect.STOPS),
     CLAIM_UNBOUND("ClaimNotBound", Effect.STOPS),
     CLAIM_LOST("ClaimLost", Effect.STOPS),

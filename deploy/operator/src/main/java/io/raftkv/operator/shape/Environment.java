@@ -59,11 +59,16 @@ public final class Environment {
     Map<String, String> settings = new TreeMap<>(Map.of("etcd.addr", ":2379"));
     spec.config().forEach((path, value) -> settings.put(path, text(value)));
     ClusterSpec.Encryption encryption = spec.encryption();
-    if (!encryption.key().isEmpty() || !encryption.existingSecret().isEmpty()) {
+    List<String> sources = new ArrayList<>();
+    if (!encryption.key().isEmpty()) {
+      sources.add(encryption.key());
+    }
+    if (!encryption.existingSecret().isEmpty()) { // behind a key service, the file only decrypts
+      sources.add("file:" + ENCRYPTION_FOLDER + "/keys");
+    }
+    if (!sources.isEmpty()) {
       settings.put("encryption.enabled", Boolean.toString(encryption.enabled()));
-      settings.put(
-          "encryption.key",
-          encryption.key().isEmpty() ? "file:" + ENCRYPTION_FOLDER + "/keys" : encryption.key());
+      settings.put("encryption.key", String.join(",", sources));
     }
     List<EnvVar> variables = new ArrayList<>();
     settings.forEach((path, value) -> variables.add(setting(path, value)));

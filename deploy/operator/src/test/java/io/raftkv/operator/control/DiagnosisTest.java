@@ -60,8 +60,9 @@ final class DiagnosisTest {
         crash("kvstore: cannot start: /data/s.rkv was written by a newer RaftKV; it is not damaged")
             .startsWith("NodeCrashed"));
     assertTrue(
-        crash("kvstore: cannot start: /etc/raftkv/encryption/keys is damaged")
-            .startsWith("NodeCrashed"));
+        crash(
+                "kvstore: cannot start: /data is encrypted with the master key local:0a; it is not damaged")
+            .startsWith("MasterKeyUnusable"));
     assertTrue(crash("a client wrote /data/x is damaged").startsWith("NodeCrashed"));
     assertTrue(
         crash("kvstore: cannot start: out of memory (Java heap space)").startsWith("OutOfMemory"));

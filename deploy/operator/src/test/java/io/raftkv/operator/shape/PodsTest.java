@@ -93,6 +93,10 @@ final class PodsTest {
         variables(founder("encryption: {enabled: false, key: 'aws-kms:arn'}"));
     assertEquals("false", off.get("RAFTKV_ENCRYPTION__ENABLED"));
     assertEquals("aws-kms:arn", off.get("RAFTKV_ENCRYPTION__KEY"));
+    assertEquals(
+        "aws-kms:arn,file:/etc/raftkv/encryption/keys",
+        variables(founder("encryption: {existingSecret: keys, key: 'aws-kms:arn'}"))
+            .get("RAFTKV_ENCRYPTION__KEY"));
     assertNull(variables(founder("")).get("RAFTKV_ENCRYPTION__ENABLED"));
   }
 

@@ -5,6 +5,8 @@ import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
 import io.raftkv.operator.rig.Await;
 import io.raftkv.operator.rig.Rig;
 import java.io.IOException;
@@ -42,6 +44,22 @@ record Cluster(Rig rig, String namespace) {
         .create();
     resource()
         .create("version: " + Rig.VERSION + "\nminReadySeconds: 0\npreStopSeconds: 1\n" + spec);
+  }
+
+  /** Creates or replaces the Secret {@code keys}. Each digit stands for a master key. */
+  void setMasterKeys(String digits) {
+    StringBuilder file = new StringBuilder();
+    digits.chars().forEach(digit -> file.repeat(digit, 64).append('\n'));
+    rig.client()
+        .resource(
+            new SecretBuilder()
+                .withNewMetadata()
+                .withNamespace(namespace)
+                .withName("keys")
+                .endMetadata()
+                .addToStringData("keys", file.toString())
+                .build())
+        .createOr(NonDeletingOperation::update);
   }
 
   void edit(String spec) throws IOException {

@@ -43,6 +43,8 @@ final class OperatorIT {
       assertEquals(201, reader.answer("PUT", "/keys/precious", "saved").statusCode());
       int beforeBackup = steady.written();
       String backup = CLUSTER.takeBackup("before-the-mistake");
+      assertTrue(backup.endsWith(".rkv.enc"), backup);
+      CLUSTER.setMasterKeys("21");
       damage(reader);
       finished("repaired", 5, reader, steady);
       SteadyClient.assertKept(reader, 1, steady.written());
@@ -70,11 +72,13 @@ final class OperatorIT {
 
   /** Creates the cluster, and returns the secret of its user. */
   private static Map<String, String> form() throws IOException {
+    CLUSTER.setMasterKeys("1");
     CLUSTER.create(
         """
         replicas: 3
         tls: {enabled: true}
         auth: {enabled: true}
+        encryption: {existingSecret: keys}
         users: [{name: app, role: write}]
         backup: {existingClaim: backups, schedule: 1h}
         restore: {keepOldClaims: 0s}

@@ -77,6 +77,28 @@ final class OperatorScenariosIT {
   }
 
   @Test
+  void aWrongMasterKeyCostsNoVolume() throws IOException {
+    cluster.create("replaceAfter: 1s");
+    cluster.awaitSettled(3);
+    var claims = cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList();
+    try (SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+      cluster.setMasterKeys("1");
+      cluster.edit("encryption: {existingSecret: keys}");
+      cluster.awaitSettled(3);
+      cluster.setMasterKeys("x");
+      cluster.resource().awaitCause("Degraded", true, "the master key cannot be used");
+      int starts = RIG.starts().size();
+      RIG.faults().kill(cluster.pods().getLast());
+      cluster.resource().awaitCause("Degraded", true, "MasterKeyUnusable: .*master key local:");
+      Await.until(Rig.PATIENCE, "three failed starts", () -> RIG.starts().size() >= starts + 3);
+      cluster.setMasterKeys("1");
+      cluster.awaitSettled(3);
+      steady.assertServed();
+    }
+    assertEquals(claims, cluster.claims().stream().map(one -> one.getMetadata().getUid()).toList());
+  }
+
+  @Test
   void growsVolumes() throws IOException {
     cluster.create("replicas: 1\nstorage: {size: 1Gi}");
     cluster.awaitSettled(1);
