@@ -154,7 +154,10 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
         .filter(
             node ->
                 node.problem() != null
-                    && (node.problem().lasts() || node.isUnchangedFor(SLOW, situation.now())))
+                    && (node.problem().lasts()
+                        || node.isUnchangedFor(
+                            node.problem().kind() == Problem.Kind.UNREACHABLE ? ELECTION : SLOW,
+                            situation.now())))
         .sorted(Comparator.comparing(node -> !Objects.requireNonNull(node.problem()).lasts()))
         .forEach(
             node ->

@@ -27,7 +27,31 @@ final class PlannerTest {
   }
 
   private static void assertActions(World world, String expected) {
-    assertEquals(expected, String.join(", ", world.actions()));
+    assertEquals(expected, String.join(", ", actions(world)));
+  }
+
+  /** Returns the steps that changed something other than the ledger, as text. */
+  private static List<String> actions(World world) {
+    return world.taken.stream()
+        .map(Step::action)
+        .filter(action -> !(action instanceof Step.Save))
+        .map(PlannerTest::text)
+        .toList();
+  }
+
+  private static String text(Step.Action action) {
+    return switch (action) {
+      case Step.CreateClaim(int timeline, int ordinal) -> "claim " + World.name(timeline, ordinal);
+      case Step.CreatePod(int timeline, int ordinal, boolean proven) ->
+          "start " + World.name(timeline, ordinal) + (proven ? " proven" : "");
+      case Step.DeletePods(List<String> names, boolean force) ->
+          (force ? "abandon " : "stop ") + String.join(" ", names);
+      case Step.DeleteClaims(List<String> names) -> "discard " + String.join(" ", names);
+      case Step.RemoveMember(String name) -> "remove " + name;
+      case Step.Transfer(String name) -> "lead " + name;
+      case Step.Drain(String name) -> "drain " + name;
+      default -> action.getClass().getSimpleName();
+    };
   }
 
   private static void damage(World world, String node) {
@@ -132,7 +156,7 @@ final class PlannerTest {
     assertRests(world.run());
     assertEquals(
         List.of("stop t1-3", "start t1-3", "stop t1-1", "remove t1-1"),
-        world.actions().subList(0, 4));
+        actions(world).subList(0, 4));
   }
 
   @Test
@@ -232,7 +256,7 @@ final class PlannerTest {
   void restartsAllNodesAtOnceForTls() {
     World world = formed(3);
     assertRests(world.edit("tls: {enabled: true}"));
-    assertEquals("stop t1-0 t1-1 t1-2", world.actions().getFirst());
+    assertEquals("stop t1-0 t1-1 t1-2", actions(world).getFirst());
   }
 
   @Test

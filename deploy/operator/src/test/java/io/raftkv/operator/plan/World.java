@@ -391,28 +391,4 @@ final class World {
     taken.clear();
     return run();
   }
-
-  /** Returns the steps that changed something other than the ledger, as text. */
-  List<String> actions() {
-    return taken.stream()
-        .map(Step::action)
-        .filter(action -> !(action instanceof Step.Save))
-        .map(World::text)
-        .toList();
-  }
-
-  private static String text(Step.Action action) {
-    return switch (action) {
-      case Step.CreateClaim(int timeline, int ordinal) -> "claim " + name(timeline, ordinal);
-      case Step.CreatePod(int timeline, int ordinal, boolean proven) ->
-          "start " + name(timeline, ordinal) + (proven ? " proven" : "");
-      case Step.DeletePods(List<String> names, boolean force) ->
-          (force ? "abandon " : "stop ") + String.join(" ", names);
-      case Step.DeleteClaims(List<String> names) -> "discard " + String.join(" ", names);
-      case Step.RemoveMember(String name) -> "remove " + name;
-      case Step.Transfer(String name) -> "lead " + name;
-      case Step.Drain(String name) -> "drain " + name;
-      default -> action.getClass().getSimpleName();
-    };
-  }
 }

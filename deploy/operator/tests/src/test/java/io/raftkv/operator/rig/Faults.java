@@ -71,6 +71,12 @@ public final class Faults {
     }
   }
 
+  /** Ends the pod's processes. No kubelet starts them again, or confirms the pod's deletion. */
+  public void loseMachine(Pod pod) {
+    journal.note("FAULT", "lose the machine of " + pod.getMetadata().getName());
+    kubelet.worker(pod).loseMachine();
+  }
+
   /** Sends SIGKILL to the API server, starts it again, and returns once it is ready. */
   public void killApiServer() throws IOException {
     journal.note("FAULT", "kill the API server");

@@ -34,6 +34,7 @@ final class PodWorker {
   private @Nullable PodStatus reported;
   private boolean mounted;
   private boolean released;
+  private boolean lost;
 
   /** Changes the files of a volume. */
   @FunctionalInterface
@@ -66,7 +67,9 @@ final class PodWorker {
   /** Takes the pod one step towards its specification. */
   synchronized void reconcile() throws IOException {
     Pod latest = machine.cache().pods().getByKey(Cache.key(pod, pod.getMetadata().getName()));
-    if (latest == null || !latest.getMetadata().getUid().equals(pod.getMetadata().getUid())) {
+    if (lost
+        || latest == null
+        || !latest.getMetadata().getUid().equals(pod.getMetadata().getUid())) {
       return;
     }
     pod = latest;
@@ -192,6 +195,21 @@ final class PodWorker {
   /** Kills the pod's processes. They start again as the pod's restart policy says. */
   synchronized void kill() {
     all().forEach(ContainerWorker::kill);
+  }
+
+  /**
+   * Kills the pod's processes for good. As after the loss of a machine, only the pod's readiness
+   * changes.
+   */
+  synchronized void loseMachine() {
+    lost = true;
+    kill();
+    PodStatus status =
+        new PodStatusBuilder(reported)
+            .withConditions(
+                condition("PodScheduled", true, ""), condition("Ready", false, "NodeLost"))
+            .build();
+    machine.client().resource(pod).editStatus(latest -> latest.edit().withStatus(status).build());
   }
 
   /** Kills the pod's processes, and harms the volume at /data before they start again. */

@@ -30,6 +30,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class OperatorRecoveryIT {
   @RegisterExtension static final Rig RIG = new Rig();
 
+  private static final String AGE_PUBLIC =
+      "age1s7n9685dwqnc39e2u9r807rw0tvern8sanxmpxd8njtwvzxag3jsvza7cy";
+  private static final String AGE_SECRET =
+      "AGE-SECRET-KEY-1L60JCA6AT24A8Q4PUQCV49NTTPDJ9TE7YCUDKEK3AAMN9MV4HYSQJ68T09";
+
   private static final AtomicInteger TESTS = new AtomicInteger();
 
   private final Cluster cluster = new Cluster(RIG, "test" + TESTS.incrementAndGet());
@@ -53,7 +58,10 @@ final class OperatorRecoveryIT {
 
   @Test
   void shardsSurviveScalingDamageAndARestore() throws IOException {
-    cluster.create("replicas: 4\nbackup: {existingClaim: backups}\nrestore: {keepOldClaims: 0s}");
+    cluster.create(
+        "replicas: 4\nbackup: {existingClaim: backups}\nconfig: {backup.recipients: "
+            + AGE_PUBLIC
+            + "}");
     cluster.awaitSettled(4);
     try (StoreClient client = cluster.connect("");
         SteadyClient steady = new SteadyClient(cluster.connect(""))) {
@@ -76,6 +84,9 @@ final class OperatorRecoveryIT {
       int saved = steady.written();
       cluster.takeBackup("now");
       cluster.edit("restore: {from: /backups}");
+      cluster.resource().awaitCause("Degraded", true, "RestoreFailed: .*is encrypted");
+      createSecret("age", Map.of("identity", AGE_SECRET));
+      cluster.edit("restore: {existingSecret: age}");
       cluster.awaitSettled(3);
       assertEquals(
           List.of(3, 3),
@@ -186,6 +197,35 @@ final class OperatorRecoveryIT {
     Await.until(Rig.PATIENCE, "the end of all claims", () -> cluster.claims().isEmpty());
   }
 
+  @Test
+  void aNodeOnALostMachineIsReplaced() throws IOException {
+    cluster.create("replaceAfter: 10s");
+    String leader = cluster.awaitSettled(3).path("leader").asText();
+    List<String> before = claimUids();
+    try (StoreClient reader = cluster.connect("");
+        SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+      RIG.faults().loseMachine(cluster.pod(leader));
+      cluster.resource().awaitCause("Degraded", true, "NodeUnreachable: " + leader);
+      cluster.awaitSettled(3);
+      assertEquals(2, claimUids().stream().filter(before::contains).count(), "the sound volumes");
+      steady.assertServed();
+      SteadyClient.assertKept(reader, 1, steady.written());
+    }
+  }
+
+  private void createSecret(String name, Map<String, String> entries) {
+    RIG.client()
+        .resource(
+            new SecretBuilder()
+                .withNewMetadata()
+                .withNamespace(cluster.namespace())
+                .withName(name)
+                .endMetadata()
+                .withStringData(entries)
+                .build())
+        .create();
+  }
+
   private List<String> claimUids() {
     return cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList();
   }
@@ -194,17 +234,7 @@ final class OperatorRecoveryIT {
   void namesAMissingSecretAWrongSettingAndAFailedBackup() throws IOException {
     cluster.create("replicas: 1\nbackup: {to: 's3://bucket', existingSecret: s3}");
     cluster.resource().awaitCause("Degraded", true, "SecretMissing: the Secret s3");
-    RIG.client()
-        .resource(
-            new SecretBuilder()
-                .withNewMetadata()
-                .withNamespace(cluster.namespace())
-                .withName("s3")
-                .endMetadata()
-                .addToStringData("AWS_ACCESS_KEY_ID", "a")
-                .addToStringData("AWS_SECRET_ACCESS_KEY", "b")
-                .build())
-        .create();
+    createSecret("s3", Map.of("AWS_ACCESS_KEY_ID", "a", "AWS_SECRET_ACCESS_KEY", "b"));
     // The endpoint is the pod's own loopback address, at a port where nothing listens.
     cluster.edit("config: {cache.max_size: many, backup.s3_endpoint: 'http://127.0.0.1:1'}");
     cluster.resource().awaitCause("Degraded", true, "NodeCrashed: .*cache.max_size");
