@@ -32,7 +32,7 @@ case $effort in full | quick) ;; *) fail "the effort is full or quick, not $effo
 [ -d "$lib" ] || fail "the benchmarks are not built: run make dist first"
 programs="etcd etcdctl wrk curl"
 case " $sections " in *" redis "*) programs="$programs redis-server redis-benchmark" ;; esac
-case " $sections " in *" cluster "* | *" grpc "*) programs="$programs h2load" ;; esac
+case " $sections " in *" cluster "* | *" grpc "* | *" encryption "*) programs="$programs h2load" ;; esac
 for program in $programs; do
   command -v "$program" >/dev/null ||
     fail "$program is not installed; on Debian: apt-get install etcd-server etcd-client redis-server redis-tools wrk nghttp2-client curl"
