@@ -8,13 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.storage.cipher.DataKey;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
+import io.raftkv.adapters.storage.segment.SegmentFile;
+import io.raftkv.adapters.storage.segment.SegmentRewrite;
 import io.raftkv.adapters.storage.wal.SampleLog;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
-import io.raftkv.testkit.LogLines;
 import io.raftkv.testkit.keys.MemoryMasterKeys;
 import java.io.Closeable;
 import java.io.IOException;
@@ -330,16 +332,18 @@ final class FolderEncryptionTest {
   }
 
   @Test
-  void aTornTailIsCutOffWithItsUsualMessage() throws IOException {
+  void aRewriteReportsATornTailAndCutsItOff() throws Exception {
     Map<String, ByteBuffer> torn = files();
     byte[] segment = bytes(torn, lastFile("wal-"));
     Arrays.fill(segment, segment.length - 100, segment.length - 60, (byte) 7);
     restore(torn);
-    try (LogLines lines = new LogLines(GroupRewrite.class)) {
-      var _ = started(masters, true);
-      assertTrue(lines.lines().getFirst().endsWith("of a write that was never acknowledged"));
-    }
-    assertEquals(List.of(), readable());
+    disk.keys().use(DataKey.random());
+    Folder log = disk.folder("wal");
+    SegmentFile last = SegmentFile.list(log).getLast();
+    SegmentRewrite.Result result = SegmentRewrite.run(log, last, true, SampleLog.ENTRIES);
+    assertTrue(assertInstanceOf(SegmentRewrite.Result.Done.class, result).cutBytes() >= 40);
+    assertEquals(new SegmentRewrite.Result.Done(0), SegmentRewrite.run(log, last, true, 0));
+    assertEquals(expected, SampleLog.start(disk));
   }
 
   @Test

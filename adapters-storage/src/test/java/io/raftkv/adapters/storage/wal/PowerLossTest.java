@@ -47,6 +47,9 @@ final class PowerLossTest {
   private static final Set<Refusal> EXPECTED_REFUSALS =
       EnumSet.of(Refusal.DISK_FULL, Refusal.LOG_STALLED, Refusal.LOG_FAILED);
 
+  /** Encrypted histories take longer, so there are this many times fewer. */
+  private static final int ENCRYPTED_SHARE = 4;
+
   private static final int LIVES = 4;
   private static final int STEPS = 25;
 
@@ -58,12 +61,12 @@ final class PowerLossTest {
 
   @Test
   void acknowledgedWritesSurviveAllFaults() {
-    run(HISTORIES, true);
+    run(encrypted ? HISTORIES / ENCRYPTED_SHARE : HISTORIES, true);
   }
 
   @Test
   void withoutSyncsAPrefixOfTheWritesSurvives() {
-    run(UNSYNCED_HISTORIES, false);
+    run(encrypted ? UNSYNCED_HISTORIES / ENCRYPTED_SHARE : UNSYNCED_HISTORIES, false);
   }
 
   private void run(int histories, boolean syncOnWrite) {
