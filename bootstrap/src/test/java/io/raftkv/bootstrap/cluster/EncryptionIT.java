@@ -22,7 +22,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Takes a cluster with a shard through the whole life of its encryption, under load. */
-@BesideOthers
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // each wait has a deadline of its own
 final class EncryptionIT {
   private static final String SECRET = "top-secret-";
