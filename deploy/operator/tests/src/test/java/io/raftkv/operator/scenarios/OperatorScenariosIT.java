@@ -78,7 +78,8 @@ final class OperatorScenariosIT {
 
   @Test
   void aWrongMasterKeyCostsNoVolume() throws IOException {
-    cluster.create("replaceAfter: 1s");
+    // The wait outlasts one start, which names the cause, but not four starts and their pauses.
+    cluster.create("replaceAfter: 10s");
     cluster.awaitSettled(3);
     var claims = cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList();
     try (SteadyClient steady = new SteadyClient(cluster.connect(""))) {
@@ -90,7 +91,7 @@ final class OperatorScenariosIT {
       int starts = RIG.starts().size();
       RIG.faults().kill(cluster.pods().getLast());
       cluster.resource().awaitCause("Degraded", true, "MasterKeyUnusable: .*master key local:");
-      Await.until(Rig.PATIENCE, "three failed starts", () -> RIG.starts().size() >= starts + 3);
+      Await.until(Rig.PATIENCE, "four failed starts", () -> RIG.starts().size() >= starts + 4);
       cluster.setMasterKeys("1");
       cluster.awaitSettled(3);
       steady.assertServed();
