@@ -230,10 +230,14 @@ final class WatchTest {
     create(WatchCreateRequest.newBuilder().setKey(bytes("a")).setStartRevision(4));
     assertTrue(next().getCreated());
     askProgress();
+    create(WatchCreateRequest.newBuilder().setKey(bytes("b")));
+    assertTrue(next().getCreated(), "the request before this one is read, and not answered");
     put("a");
     put("a");
+    WatchResponse progress = next();
+    assertEquals(WatchStream.NO_WATCH, progress.getWatchId());
+    assertEquals(3, progress.getHeader().getRevision(), "the revision that the client knows");
     put("a");
     assertEquals("PUT a", events(next()));
-    assertEquals(4, next().getHeader().getRevision());
   }
 }
