@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.keyring;
 
 import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.adapters.storage.segment.DurableMark;
+import io.raftkv.adapters.storage.recovery.Recovery;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.segment.SegmentRewrite;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
@@ -23,9 +23,7 @@ final class GroupRewrite {
       throws IOException, UnreadableBytesException {
     SnapshotFolder snapshots = new SnapshotFolder(snapshotFiles);
     List<String> left = new ArrayList<>(snapshots.rewrite());
-    List<SnapshotFolder.Stored> stored = snapshots.newestFirst();
-    long marked = DurableMark.read(log);
-    long proven = !stored.isEmpty() && stored.getFirst().index() >= marked ? 0 : marked;
+    long proven = Recovery.provenInLog(log, snapshots);
     List<SegmentFile> segments = SegmentFile.list(log);
     log.delete(SegmentRewrite.TEMPORARY);
     for (SegmentFile segment : segments) {

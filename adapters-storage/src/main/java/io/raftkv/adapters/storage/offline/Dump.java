@@ -5,7 +5,6 @@ import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.recovery.Recovery;
-import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
@@ -103,19 +102,9 @@ public final class Dump {
     List<SegmentFile> segments =
         SegmentFile.list(log).stream().filter(segment -> segment.firstIndex() > 0).toList();
     int first = Math.max(0, Recovery.firstNeeded(segments, range.fromIndex() - 1));
-    long proven = proven(log, snapshots);
+    long proven = Recovery.provenInLog(log, new SnapshotFolder(snapshots));
     return new Dump(range, sink, progress)
         .segments(log, segments.subList(first, segments.size()), proven);
-  }
-
-  /**
-   * Returns the durable mark, or 0 if a snapshot reaches it: its entries need not be in the log.
-   */
-  private static long proven(Folder log, Folder snapshots)
-      throws IOException, UnreadableBytesException {
-    List<SnapshotFolder.Stored> stored = new SnapshotFolder(snapshots).newestFirst();
-    long marked = DurableMark.read(log);
-    return !stored.isEmpty() && stored.getFirst().index() >= marked ? 0 : marked;
   }
 
   private Result segments(Folder log, List<SegmentFile> segments, long proven)

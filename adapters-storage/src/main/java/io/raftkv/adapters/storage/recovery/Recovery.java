@@ -247,4 +247,14 @@ public final class Recovery {
   private Result refused(String what) {
     return new Result.Refused(what, badReasons);
   }
+
+  /**
+   * Returns the last entry that the log must have: the durable mark, or 0 if a snapshot reaches it.
+   */
+  public static long provenInLog(Folder log, SnapshotFolder snapshots)
+      throws IOException, UnreadableBytesException {
+    List<SnapshotFolder.Stored> stored = snapshots.newestFirst();
+    long marked = DurableMark.read(log);
+    return !stored.isEmpty() && stored.getFirst().index() >= marked ? 0 : marked;
+  }
 }
