@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a node that was down until the others had removed the entries that it lacks. */
-@BesideOthers
 final class CatchUpIT {
   private static final int STREAMS = 6;
   private static final int KEYS = 300;

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests etcdctl while the leader is killed. Commands that run for long must go on at another node.
  */
-@BesideOthers
 final class EtcdctlIT {
   private static final Pattern GRANTED = Pattern.compile("lease (\\w+) granted");
   private static final Pattern RENEWED = Pattern.compile("keepalived");

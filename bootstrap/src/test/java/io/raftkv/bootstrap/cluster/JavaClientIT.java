@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the Java client while nodes are killed, stopped and paused. */
-@BesideOthers
 final class JavaClientIT {
   private static final int WRITERS = 4;
   private static final String PREFIX = "j/";

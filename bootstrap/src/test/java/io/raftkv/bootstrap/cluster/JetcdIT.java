@@ -39,7 +39,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests jetcd, the Java client of etcd, while the node that it uses is killed. */
-@BesideOthers
 final class JetcdIT {
   private static final int LEASE_SECONDS = 10;
   private static final ByteSequence LOCK = bytes("job");

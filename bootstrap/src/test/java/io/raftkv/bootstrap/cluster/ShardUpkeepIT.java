@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A cluster splits by itself, and keeps a shard's only replica when its node is removed. */
-@BesideOthers
 final class ShardUpkeepIT {
   private static final Duration CHANGE = Duration.ofSeconds(90);
   private static final String VALUE = "v".repeat(10_000);
