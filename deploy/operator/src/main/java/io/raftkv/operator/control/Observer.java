@@ -58,6 +58,12 @@ final class Observer {
     static View missing(String fault, boolean loginRefused) {
       return new View(null, Map.of(), List.of(), loginRefused, fault);
     }
+
+    boolean hasAlarm(String code) {
+      return members.values().stream()
+          .flatMap(member -> member.path("alarms").valueStream())
+          .anyMatch(alarm -> alarm.path("code").asText().equals(code));
+    }
   }
 
   Observer(Scope scope, Inventory inventory, StoreClient client) {
@@ -107,7 +113,13 @@ final class Observer {
             && (ready.values().stream().anyMatch(Reply::ok)
                 || ready.values().stream().allMatch(reply -> reply.status() == 0));
     return new Sighting(
-        new NodeSet(nodes, view.leader(), strangers, view.shards(), view.loginRefused()),
+        new NodeSet(
+            nodes,
+            view.leader(),
+            strangers,
+            view.shards(),
+            view.loginRefused(),
+            view.hasAlarm("master_key_unusable")),
         view.leader() == null ? null : endpoints.get(view.leader()),
         serves,
         alarms(view));

@@ -13,15 +13,18 @@ import org.jspecify.annotations.Nullable;
  * @param leader the node that leads and has listed the members; null if none did
  * @param strangers the members that are not among the nodes
  * @param loginRefused whether the leader refuses the admin's password
+ * @param keyUnusable whether a running member cannot use the master key, which a new node needs
  */
 public record NodeSet(
     List<Node> nodes,
     @Nullable String leader,
     List<String> strangers,
     List<Shard> shards,
-    boolean loginRefused) {
+    boolean loginRefused,
+    boolean keyUnusable) {
   /** The set of a timeline that has neither pods nor claims. */
-  public static final NodeSet EMPTY = new NodeSet(List.of(), null, List.of(), List.of(), false);
+  public static final NodeSet EMPTY =
+      new NodeSet(List.of(), null, List.of(), List.of(), false, false);
 
   /** Returns the nodes that pass the test. */
   public List<Node> where(Predicate<Node> test) {

@@ -51,7 +51,7 @@ final class ReportTest {
             SHAPE,
             null,
             ledger,
-            Map.of(1, new NodeSet(List.of(node), null, List.of(), List.of(), false)),
+            Map.of(1, new NodeSet(List.of(node), null, List.of(), List.of(), false, false)),
             null,
             now);
     conditions =

@@ -181,6 +181,37 @@ final class PlannerTest {
   }
 
   @Test
+  void replacesNoNodeWhileTheOthersCannotUseTheMasterKey() {
+    World world = formed(3);
+    world.keyUnusable = true;
+    damage(world, "t1-1");
+    assertInstanceOf(Step.Wait.class, world.run().action());
+    assertActions(world, "");
+    world.keyUnusable = false;
+    assertRests(world.run());
+    assertActions(world, "stop t1-1, remove t1-1, discard t1-1, claim t1-1, start t1-1");
+  }
+
+  @Test
+  void callsAReplacementOffIfTheNodeOnlyLacksItsKeyUnlessTheUserAsks() {
+    World world = formed(3);
+    World.Server node = world.server("t1-1");
+    damage(world, node.name);
+    assertEquals("Replacing", world.step().reason());
+    node.lacksKey = true;
+    assertEquals(
+        "keeping t1-1 for now, because the master key cannot be used", world.step().message());
+    assertInstanceOf(Step.Wait.class, world.run().action());
+    assertActions(world, "");
+    node.wish = Node.Wish.REPLACE;
+    world.step();
+    world.step();
+    node.lacksKey = false;
+    assertRests(world.run());
+    assertActions(world, "stop t1-1, remove t1-1, discard t1-1, claim t1-1, start t1-1");
+  }
+
+  @Test
   void givesUpNoDataWithoutAQuorum() {
     World world = formed(3);
     damage(world, "t1-1");
@@ -236,7 +267,7 @@ final class PlannerTest {
       world.tick();
     }
     Situation ready = world.situation();
-    NodeSet refusing = new NodeSet(ready.nodes(1).nodes(), null, List.of(), List.of(), true);
+    NodeSet refusing = new NodeSet(ready.nodes(1).nodes(), null, List.of(), List.of(), true, false);
     Step step =
         Planner.next(
             new Situation(

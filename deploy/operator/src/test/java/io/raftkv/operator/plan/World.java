@@ -36,6 +36,7 @@ final class World {
   ClusterSpec spec;
   Ledger ledger = Ledger.EMPTY;
   @Nullable Problem obstacle;
+  boolean keyUnusable;
   Instant now = Instant.EPOCH;
   private final Random random;
   private @Nullable String checked;
@@ -52,6 +53,7 @@ final class World {
     boolean hasData;
     boolean damaged;
     boolean machineLost;
+    boolean lacksKey;
     boolean healthy;
     Instant since = Instant.EPOCH;
 
@@ -239,14 +241,14 @@ final class World {
                                             .count()),
                             isQuorum(shard, Server::votes)))
                 .toList();
-    return new NodeSet(nodes, raft.leader, List.of(), shards, false);
+    return new NodeSet(nodes, raft.leader, List.of(), shards, false, keyUnusable);
   }
 
   private static Problem.@Nullable Kind problem(Server server, Raft raft) {
     if (server.shape == null) {
       return Problem.Kind.STARTING;
-    } else if (server.machineLost) {
-      return Problem.Kind.UNREACHABLE;
+    } else if (server.machineLost || server.lacksKey) {
+      return server.lacksKey ? Problem.Kind.MASTER_KEY : Problem.Kind.UNREACHABLE;
     } else if (server.phase != Node.Phase.ACTIVE) {
       return Problem.Kind.STOPPING;
     } else if (server.shape.revision().equals(BAD)) {

@@ -13,48 +13,20 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Scenarios in which data, users or objects get lost, each in its own namespace. */
+/** Scenarios in which data, users or objects get lost. */
 @EnabledIfSystemProperty(
     named = "raftkv.operator.all",
     matches = "true",
     disabledReason = "make test-operator runs these scenarios")
-final class OperatorRecoveryIT {
-  @RegisterExtension static final Rig RIG = new Rig();
+final class OperatorRecoveryIT extends Scenarios {
 
   private static final String AGE_PUBLIC =
       "age1s7n9685dwqnc39e2u9r807rw0tvern8sanxmpxd8njtwvzxag3jsvza7cy";
   private static final String AGE_SECRET =
       "AGE-SECRET-KEY-1L60JCA6AT24A8Q4PUQCV49NTTPDJ9TE7YCUDKEK3AAMN9MV4HYSQJ68T09";
-
-  private static final AtomicInteger TESTS = new AtomicInteger();
-
-  private final Cluster cluster = new Cluster(RIG, "test" + TESTS.incrementAndGet());
-
-  @BeforeAll
-  static void installTheOperator() throws IOException {
-    Operator.install(RIG);
-  }
-
-  @BeforeEach
-  void createNamespace(TestInfo test) {
-    RIG.step(test.getDisplayName() + " in " + cluster.namespace());
-    RIG.createNamespace(cluster.namespace());
-  }
-
-  @AfterEach
-  void deleteNamespace() {
-    RIG.client().namespaces().withName(cluster.namespace()).delete();
-    Await.until(Rig.PATIENCE, "the end of all pods", () -> cluster.pods().isEmpty());
-  }
 
   @Test
   void shardsSurviveScalingDamageAndARestore() throws IOException {

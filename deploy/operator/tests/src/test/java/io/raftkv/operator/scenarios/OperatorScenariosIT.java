@@ -16,44 +16,16 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 
-/** Further scenarios, each in its own namespace. One operator watches all namespaces. */
+/** Scenarios in which the spec, the keys or the machines change. */
 @EnabledIfSystemProperty(
     named = "raftkv.operator.all",
     matches = "true",
     disabledReason = "make test-operator runs these scenarios")
-final class OperatorScenariosIT {
-  @RegisterExtension static final Rig RIG = new Rig();
-
-  private static final AtomicInteger TESTS = new AtomicInteger();
-
-  private final Cluster cluster = new Cluster(RIG, "test" + TESTS.incrementAndGet());
-
-  @BeforeAll
-  static void installTheOperator() throws IOException {
-    Operator.install(RIG);
-  }
-
-  @BeforeEach
-  void createNamespace(TestInfo test) {
-    RIG.step(test.getDisplayName() + " in " + cluster.namespace());
-    RIG.createNamespace(cluster.namespace());
-  }
-
-  @AfterEach
-  void deleteNamespace() {
-    RIG.client().namespaces().withName(cluster.namespace()).delete();
-    Await.until(Rig.PATIENCE, "the end of all pods", () -> cluster.pods().isEmpty());
-  }
+final class OperatorScenariosIT extends Scenarios {
 
   @Test
   void renewsTheCertificateWithoutARestart() throws IOException {
@@ -78,8 +50,7 @@ final class OperatorScenariosIT {
 
   @Test
   void aWrongMasterKeyCostsNoVolume() throws IOException {
-    // The wait outlasts one start, which names the cause, but not four starts and their pauses.
-    cluster.create("replaceAfter: 10s");
+    cluster.create("replaceAfter: 1s");
     cluster.awaitSettled(3);
     var claims = cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList();
     try (SteadyClient steady = new SteadyClient(cluster.connect(""))) {
