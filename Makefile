@@ -65,7 +65,7 @@ bench-shards: dist  ## measure shards on three to seven nodes for six minutes; w
 	  benchmarks/run.sh full $(REPORT)
 bench-shards-quick: dist  ## the same, but short, only to see that the benchmark works
 	SECTIONS="machine shards-growth shards-costs shards-many" DOCS= benchmarks/run.sh quick $(REPORT)
-bench-encryption: dist  ## compare puts with and without encryption for eight minutes; writes REPORT and DOCS
+bench-encryption: dist  ## compare puts with and without encryption for 15 minutes; writes REPORT and DOCS
 	SECTIONS="machine encryption" MARKS="encryption report" DOCS=$(DOCS) benchmarks/run.sh full $(REPORT)
 test-coverage:      ## run all tests with coverage reports in each module's target/site/jacoco
 	$(MVN) -Pcoverage verify

@@ -21,6 +21,9 @@ public final class EncryptionCost {
   private static final double AIM = 0.9;
   private static final int KEY_BYTES = 32;
 
+  /** The number of rounds. They vary by more than the aim, so the median needs many. */
+  private static final int ROUNDS = 21;
+
   /** The size of the values, and the number of connections and of requests in flight on each. */
   private record Load(int valueBytes, int connections, int streams) {
     @Override
@@ -60,7 +63,7 @@ public final class EncryptionCost {
       cost.compare(1);
       cost.compare(ClusterComparison.NODES);
       return "### Puts with and without encryption\n\nMedians of "
-          + effort.choose("seven rounds of 3 s", "one round of 2 s")
+          + effort.choose(ROUNDS + " rounds of 2 s", "one round of 2 s")
           + ", the two in turns, warm; gRPC at the leader, by h2load. The ratio is the median of"
           + " the rounds' ratios.\n\n"
           + cost.figures.markdown();
@@ -81,7 +84,7 @@ public final class EncryptionCost {
       }
       for (Servers servers : List.of(plain, encrypted)) {
         for (Load load : LOADS) {
-          var _ = sample(servers, load, effort.choose(nodes == 1 ? 8 : 20, 2));
+          var _ = sample(servers, load, effort.choose(nodes == 1 ? 8 : 40, 2));
         }
       }
       for (Load load : LOADS) {
@@ -95,9 +98,9 @@ public final class EncryptionCost {
     List<Sample> without = new ArrayList<>();
     List<Sample> with = new ArrayList<>();
     List<Double> ratios = new ArrayList<>();
-    for (int round = 0; round < effort.choose(7, 1); round++) {
-      without.add(sample(plain, load, effort.choose(3, 2)));
-      with.add(sample(encrypted, load, effort.choose(3, 2)));
+    for (int round = 0; round < effort.choose(ROUNDS, 1); round++) {
+      without.add(sample(plain, load, 2));
+      with.add(sample(encrypted, load, 2));
       ratios.add(with.getLast().perSecond() / without.getLast().perSecond());
     }
     double[] sorted = ratios.stream().mapToDouble(ratio -> ratio).sorted().toArray();
