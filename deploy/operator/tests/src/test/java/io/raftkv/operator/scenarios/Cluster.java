@@ -50,14 +50,19 @@ record Cluster(Rig rig, String namespace) {
   void setMasterKeys(String digits) {
     StringBuilder file = new StringBuilder();
     digits.chars().forEach(digit -> file.repeat(digit, 64).append('\n'));
+    setSecret("keys", Map.of("keys", file.toString()));
+  }
+
+  /** Creates or replaces a Secret of the user's own. */
+  void setSecret(String name, Map<String, String> entries) {
     rig.client()
         .resource(
             new SecretBuilder()
                 .withNewMetadata()
                 .withNamespace(namespace)
-                .withName("keys")
+                .withName(name)
                 .endMetadata()
-                .addToStringData("keys", file.toString())
+                .withStringData(entries)
                 .build())
         .createOr(NonDeletingOperation::update);
   }

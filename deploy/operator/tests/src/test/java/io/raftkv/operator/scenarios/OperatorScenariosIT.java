@@ -49,6 +49,28 @@ final class OperatorScenariosIT extends Scenarios {
   }
 
   @Test
+  void movesToTheUsersCertificateWhileClientsGoOn() throws IOException {
+    cluster.create("tls: {enabled: true}");
+    cluster.awaitSettled(3);
+    try (SteadyClient steady = new SteadyClient(cluster.connect(""))) {
+      int starts = RIG.starts().size();
+      cluster.edit("tls: {existingSecret: mine}");
+      cluster.resource().awaitCause("Degraded", true, "SecretMissing: .*mine for spec.tls");
+      assertEquals(starts, RIG.starts().size(), "starts of containers");
+      cluster.setSecret("mine", cluster.secret("store-tls"));
+      cluster.awaitSettled(3);
+      steady.assertServed();
+    }
+    assertEquals(
+        List.of("mine", "mine", "mine"),
+        cluster.pods().stream()
+            .flatMap(pod -> pod.getSpec().getVolumes().stream())
+            .filter(volume -> volume.getSecret() != null)
+            .map(volume -> volume.getSecret().getSecretName())
+            .toList());
+  }
+
+  @Test
   void aWrongMasterKeyCostsNoVolume() throws IOException {
     cluster.create("replaceAfter: 1s");
     cluster.awaitSettled(3);
