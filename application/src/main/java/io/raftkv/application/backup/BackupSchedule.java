@@ -35,6 +35,9 @@ public final class BackupSchedule implements Backups {
   private static final int SHARE = 10;
   private static final Duration PAUSE_MAX = Duration.ofMinutes(10);
 
+  /** The wait after a first failure, which is often brief. It doubles with each further failure. */
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
+
   private final StoreBackups backups;
   private final Duration every;
   private final InstantSource clock;
@@ -48,6 +51,7 @@ public final class BackupSchedule implements Backups {
   private final Duration patience;
   private @Nullable Instant began;
   private Instant next = Instant.MIN;
+  private Duration retry = FIRST_RETRY;
   private boolean hadQuorum;
 
   /**
@@ -158,6 +162,12 @@ public final class BackupSchedule implements Backups {
       }
     } catch (IOException e) {
       failed(e);
+    }
+    if (failure == null) {
+      retry = FIRST_RETRY;
+    } else {
+      next = now.plus(shorter(retry, pause));
+      retry = shorter(retry.multipliedBy(2), pause);
     }
   }
 

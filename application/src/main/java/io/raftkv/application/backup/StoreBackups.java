@@ -162,7 +162,10 @@ public final class StoreBackups {
   }
 
   private static Result refused(Refusal why) {
-    return new Result.Refused("the node cannot confirm that its state is current (" + why + ")");
+    return new Result.Refused(
+        why == Refusal.MOVED
+            ? "keys are moving between shards"
+            : "the node cannot confirm that its state is current (" + why + ")");
   }
 
   /** Reports a damaged snapshot through the place, which then keeps nothing. */

@@ -372,6 +372,23 @@ final class BackupScheduleTest {
     assertTrue(told.getLast().startsWith("refused: the node cannot confirm"), told.toString());
   }
 
+  /** The shards of a restored store get their keys a moment after the node is ready. */
+  @Test
+  void triesAgainSoonAfterAFailureAndThenLessOften() {
+    Node node = new Node(place, true);
+    behind = Refusal.MOVED;
+    List<Integer> attempts = new ArrayList<>();
+    for (int second = 0; second <= 1100; second++) {
+      now = START.plusSeconds(second);
+      told.clear();
+      node.schedule.takeIfDue(true);
+      if (told.contains("refused: keys are moving between shards")) {
+        attempts.add(second);
+      }
+    }
+    assertEquals(List.of(0, 5, 15, 35, 75, 155, 315, 635, 995), attempts);
+  }
+
   @Test
   void aBackupFromTheFutureDoesNotStopTheSchedule() {
     place.plant("raftkv-0a1b2c3d-20990101T000000Z-r1.rkv");
