@@ -10,14 +10,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The chart alone, without the operator. */
-@EnabledIfSystemProperty(
-    named = "raftkv.operator.all",
-    matches = "true",
-    disabledReason = "make test-operator runs this test")
 final class ChartIT {
   @RegisterExtension static final Rig RIG = new Rig();
 
