@@ -81,7 +81,10 @@ final class CopyFollower {
         next = Math.max(next, read.next());
         stream.takeNext();
       }
-      case ChangeStream.Ended(ChangeStream _, CliFault why) -> reconnect(why);
+      case ChangeStream.Ended(ChangeStream _, CliFault why) -> {
+        writer.send(); // the source may never come back
+        reconnect(why);
+      }
       default -> throw new IllegalStateException("an unknown event: " + event.getClass());
     }
   }

@@ -176,6 +176,26 @@ final class EtcdImportTest {
     }
   }
 
+  @Test
+  void writesWhatItHasReadWhenTheWatchEnds() throws IOException {
+    try (FakeEtcd fake = new FakeEtcd();
+        CannedServer raftkv = CannedServer.http("127.0.0.1", "{}");
+        StopSignals signals = StopSignals.catching();
+        EtcdStore etcd = connect(fake);
+        RaftKvStore server = new RaftKvStore(quiet(raftkv)::connect)) {
+      fake.answering(
+          (_, to) -> {
+            to.onNext(FakeEtcd.put("a", "1", 8));
+            to.onError(Status.PERMISSION_DENIED.asException());
+          });
+      CopyFollower follower = follower(etcd, server, signals, quiet(raftkv));
+      // Both wait in the queue, so that the follower finds no pause between them.
+      List.of(signals.take(), signals.take()).forEach(signals::add);
+      assertThrows(CliFault.class, follower::run);
+      assertEquals(List.of("{'operations':[{'op':'put','key':'a','value':'1'}]}"), batches(raftkv));
+    }
+  }
+
   /** A server that refuses its first request for a moment. */
   private static final class BusyOnce {
     private boolean served;
