@@ -122,6 +122,9 @@ final class Change {
       return Step.waiting(
           reason, node.name() + " has the only copy of the data; add nodes before you replace it");
     }
+    if (cause == Ledger.Cause.REQUESTED && nodes.lacksMasterKey(node)) {
+      return Step.waiting(reason, "waiting until the master key can be used again");
+    }
     if (nodes.shards().stream()
         .anyMatch(
             shard ->

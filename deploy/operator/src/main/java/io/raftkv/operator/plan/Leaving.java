@@ -37,20 +37,6 @@ final class Leaving {
         (cause == Ledger.Cause.SURPLUS ? "removing " : "replacing ") + node.name() + ": " + why);
   }
 
-  /**
-   * Returns whether a node that is down needs its master key, and no new volume. The running
-   * members may know that before the node has started and says so. Only the user can tell that the
-   * node's own key is gone for good.
-   */
-  static boolean lacksMasterKey(NodeSet nodes, Node node) {
-    Problem problem = node.problem();
-    return nodes.keyUnusable()
-        || (problem != null
-            && problem.kind() == Problem.Kind.MASTER_KEY
-            && node.claim() == Node.Claim.BOUND
-            && !node.wishes(Node.Wish.REPLACE));
-  }
-
   Step step() {
     String objection = objection();
     if (objection != null) {
@@ -114,7 +100,7 @@ final class Leaving {
     if (cause == Ledger.Cause.LOST && node.healthy()) {
       return "it works again";
     }
-    if (cause == Ledger.Cause.LOST && lacksMasterKey(nodes, node)) {
+    if (cause != Ledger.Cause.SURPLUS && nodes.lacksMasterKey(node)) {
       return "the master key cannot be used";
     }
     if (cause != Ledger.Cause.LOST && !nodes.areHealthyBesides(node)) {

@@ -44,6 +44,20 @@ public record NodeSet(
     return where(Node::member).size() + strangers.size();
   }
 
+  /**
+   * Returns whether a node needs its master key, and no new volume. The running members may know
+   * that before the node has started and says so. Only the user can tell that the node's own key is
+   * gone for good.
+   */
+  boolean lacksMasterKey(Node node) {
+    Problem problem = node.problem();
+    return keyUnusable
+        || (problem != null
+            && problem.kind() == Problem.Kind.MASTER_KEY
+            && node.claim() == Node.Claim.BOUND
+            && !node.wishes(Node.Wish.REPLACE));
+  }
+
   boolean areHealthyBesides(Node node) {
     return nodes.stream().allMatch(other -> other.equals(node) || other.healthy());
   }

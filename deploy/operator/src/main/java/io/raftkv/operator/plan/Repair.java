@@ -179,7 +179,7 @@ final class Repair {
           && nodes.areHealthyBesides(node)) {
         return Leaving.begin(ledger, node, Ledger.Cause.SURPLUS, problem.message());
       }
-      if (isLost(node, problem) && !Leaving.lacksMasterKey(nodes, node)) {
+      if (isLost(node, problem) && !nodes.lacksMasterKey(node)) {
         return Leaving.begin(
             ledger,
             node,

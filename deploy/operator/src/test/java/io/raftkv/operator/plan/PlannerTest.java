@@ -212,6 +212,20 @@ final class PlannerTest {
   }
 
   @Test
+  void aRequestedReplacementWaitsForTheMasterKey() {
+    World world = formed(3);
+    world.server("t1-1").wish = Node.Wish.REPLACE;
+    world.spec = Specs.cluster("minReadySeconds: 0");
+    assertEquals("Replacing", world.step().reason());
+    world.keyUnusable = true;
+    assertEquals("waiting until the master key can be used again", world.run().message());
+    assertActions(world, "");
+    world.keyUnusable = false;
+    assertRests(world.run());
+    assertActions(world, "stop t1-1, remove t1-1, discard t1-1, claim t1-1, start t1-1");
+  }
+
+  @Test
   void givesUpNoDataWithoutAQuorum() {
     World world = formed(3);
     damage(world, "t1-1");
