@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.raftkv.operator.rig.Await;
@@ -57,7 +56,7 @@ final class OperatorRecoveryIT extends Scenarios {
       cluster.takeBackup("now");
       cluster.edit("restore: {from: /backups}");
       cluster.resource().awaitCause("Degraded", true, "RestoreFailed: .*is encrypted");
-      createSecret("age", Map.of("identity", AGE_SECRET));
+      cluster.setSecret("age", Map.of("identity", AGE_SECRET));
       cluster.edit("restore: {existingSecret: age}");
       cluster.awaitSettled(3);
       assertEquals(
@@ -185,19 +184,6 @@ final class OperatorRecoveryIT extends Scenarios {
     }
   }
 
-  private void createSecret(String name, Map<String, String> entries) {
-    RIG.client()
-        .resource(
-            new SecretBuilder()
-                .withNewMetadata()
-                .withNamespace(cluster.namespace())
-                .withName(name)
-                .endMetadata()
-                .withStringData(entries)
-                .build())
-        .create();
-  }
-
   private List<String> claimUids() {
     return cluster.claims().stream().map(claim -> claim.getMetadata().getUid()).toList();
   }
@@ -206,7 +192,7 @@ final class OperatorRecoveryIT extends Scenarios {
   void namesAMissingSecretAWrongSettingAndAFailedBackup() throws IOException {
     cluster.create("replicas: 1\nbackup: {to: 's3://bucket', existingSecret: s3}");
     cluster.resource().awaitCause("Degraded", true, "SecretMissing: the Secret s3");
-    createSecret("s3", Map.of("AWS_ACCESS_KEY_ID", "a", "AWS_SECRET_ACCESS_KEY", "b"));
+    cluster.setSecret("s3", Map.of("AWS_ACCESS_KEY_ID", "a", "AWS_SECRET_ACCESS_KEY", "b"));
     // The endpoint is the pod's own loopback address, at a port where nothing listens.
     cluster.edit("config: {cache.max_size: many, backup.s3_endpoint: 'http://127.0.0.1:1'}");
     cluster.resource().awaitCause("Degraded", true, "NodeCrashed: .*cache.max_size");
