@@ -288,7 +288,7 @@
                 <configuration>
                   <executable>java</executable>
                   <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
-                  <commandlineArgs>-jar ${project.build.directory}/raftkv.jar ${raftkv.flags}</commandlineArgs>
+                  <commandlineArgs>-XX:+UseG1GC -XX:G1HeapRegionSize=8m -XX:MaxGCPauseMillis=50 -jar ${project.build.directory}/raftkv.jar ${raftkv.flags}</commandlineArgs>
                   <!-- On a terminal, the server logs text. -->
                   <inheritIo>true</inheritIo>
                   <!-- A server that Ctrl-C or SIGTERM ends early is no failed build. -->

@@ -40,7 +40,7 @@ public final class DiskWatch {
 
   /**
    * Judges the disk, every {@link #PERIOD}. May block while the disk does. Collections of garbage
-   * delay syncs as well, so while the heap is too small, the log names the heap and not the disk.
+   * delay syncs as well, so while they take much time, the log names them and not the disk.
    */
   public void look() {
     DiskPace.Recent recent = pace.recent(threshold);

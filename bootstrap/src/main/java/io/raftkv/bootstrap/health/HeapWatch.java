@@ -2,7 +2,10 @@ package io.raftkv.bootstrap.health;
 
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -10,17 +13,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A watch over the heap. Writes to the server's log when the garbage collector stops the server for
- * much of the time, which happens if the heap is too small for its content. All work is then slow,
- * also the syncs of the disk. For one thread.
+ * much of the time. That happens if the heap is too small for its content, or if the collector gets
+ * too little processor time. All work is then slow, also the syncs of the disk. For one thread.
  */
 final class HeapWatch {
   private static final Logger LOG = LogManager.getLogger(HeapWatch.class);
   private static final Duration SAID_AGAIN = Duration.ofMinutes(10);
 
-  /** The percentage of the time from which on the heap counts as too small. */
+  /** The percentage of the time from which on collections make the server slow. */
   private static final long PERCENT_MAX = 10;
 
+  /** The percentage of the heap that its content must take for the heap to count as too small. */
+  private static final long FULL_PERCENT = 50;
+
   private final LongSupplier stoppedMillis;
+  private final LongSupplier contentBytes;
+  private final long heapBytes;
   private long before;
   private long lookedNanos;
   private @Nullable Long saidNanos;
@@ -30,16 +38,32 @@ final class HeapWatch {
    * Creates a watch.
    *
    * @param stoppedMillis returns for how long collections have stopped the server since its start
+   * @param contentBytes returns how much of the heap was in use after the last collections
+   * @param heapBytes the largest size of the heap
    */
-  HeapWatch(LongSupplier stoppedMillis, long nanoTime) {
+  HeapWatch(LongSupplier stoppedMillis, LongSupplier contentBytes, long heapBytes, long nanoTime) {
     this.stoppedMillis = stoppedMillis;
+    this.contentBytes = contentBytes;
+    this.heapBytes = heapBytes;
     this.before = stoppedMillis.getAsLong();
     this.lookedNanos = nanoTime;
   }
 
   /** Creates a watch over the heap of this process. */
   static HeapWatch ofThisProcess() {
-    return new HeapWatch(HeapWatch::collectedMillis, System.nanoTime());
+    return new HeapWatch(
+        HeapWatch::collectedMillis,
+        HeapWatch::survivedBytes,
+        Runtime.getRuntime().maxMemory(),
+        System.nanoTime());
+  }
+
+  private static long survivedBytes() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .map(MemoryPoolMXBean::getCollectionUsage)
+        .filter(Objects::nonNull)
+        .mapToLong(MemoryUsage::getUsed)
+        .sum();
   }
 
   /** Returns the time of all collections, without the cycles that run beside the program. */
@@ -50,7 +74,7 @@ final class HeapWatch {
         .sum();
   }
 
-  /** Judges the time since the last call. Returns whether the heap was too small in it. */
+  /** Judges the time since the last call. Returns whether collections took much of it. */
   boolean look(long nanoTime) {
     long stopped = stoppedMillis.getAsLong();
     long period = Math.max(1, Duration.ofNanos(nanoTime - lookedNanos).toMillis());
@@ -62,13 +86,27 @@ final class HeapWatch {
     if (isShort && (saidNanos == null || nanoTime - saidNanos >= SAID_AGAIN.toNanos())) {
       saidNanos = nanoTime;
       LOG.warn(
-          "the heap of {} MB is too small: garbage collections stopped the server for {} % of the"
-              + " last {} s, and everything is slow; give it a larger heap (-Xmx in KVSTORE_OPTS),"
-              + " or store less",
-          Runtime.getRuntime().maxMemory() >> 20, percent, period / 1_000);
+          "garbage collections stopped the server for {} % of the last {} s, and everything is"
+              + " slow; {}",
+          percent, period / 1_000, cause());
     } else if (was && !isShort) {
-      LOG.info("the heap is large enough again: collections took {} % of the time", percent);
+      LOG.info(
+          "garbage collections no longer slow the server: they took {} % of the time", percent);
     }
     return isShort;
+  }
+
+  /** Returns the likely cause of slow collections, with its remedy. */
+  String cause() {
+    long content = contentBytes.getAsLong();
+    return 100 * content / heapBytes >= FULL_PERCENT
+        ? "the heap of "
+            + (heapBytes >> 20)
+            + " MB is too small: give the server a larger one (-Xmx in KVSTORE_OPTS), or store less"
+        : "the heap has room ("
+            + (content >> 20)
+            + " of "
+            + (heapBytes >> 20)
+            + " MB are in use): give the server more processor time";
   }
 }

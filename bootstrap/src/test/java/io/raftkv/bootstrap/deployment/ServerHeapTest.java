@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.deployment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.domain.state.Footprint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The initial heap of bin/kvstore. The JVM does not start if it is above the largest heap. */
+/** The initial heap and the garbage collector that bin/kvstore chooses. */
 final class ServerHeapTest {
   @TempDir Path folder;
   private FakeJvm jvm;
@@ -47,6 +48,29 @@ final class ServerHeapTest {
     FakeJvm.Ended ended = start(variable, flags);
     assertEquals(0, ended.code(), ended::toString);
     assertTrue(ended.lines().contains(expected), ended::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KVSTORE_OPTS, '', -XX:+UseG1GC",
+    "KVSTORE_OPTS, -XX:MaxRAMPercentage=60, -XX:+UseG1GC",
+    "KVSTORE_OPTS, -Xmx256m, -XX:+UseG1GC",
+    "KVSTORE_OPTS, -Xmx128m -Xmx1g, -XX:+UseG1GC",
+    "KVSTORE_OPTS, -Xmx255m, -XX:+UseSerialGC",
+    "KVSTORE_OPTS, -XX:+UseSerialGC -Xmx2g, -XX:+UseSerialGC",
+    "JAVA_TOOL_OPTIONS, -XX:+UseZGC, -XX:+UseZGC",
+    "KVSTORE_GC, -XX:+UseParallelGC, -XX:+UseParallelGC",
+    "KVSTORE_GC, -XX:+UseG1GC, -XX:+UseG1GC"
+  })
+  void oneCollectorIsChosenAndG1GetsTheRegionsThatTheQuotaCounts(
+      String variable, String flags, String expected) throws Exception {
+    List<String> arguments = start(variable, flags).lines();
+    assertEquals(
+        List.of(expected),
+        arguments.stream().filter(flag -> flag.matches("-XX:\\+Use\\w+GC")).distinct().toList());
+    assertEquals(
+        expected.equals("-XX:+UseG1GC"),
+        arguments.contains("-XX:G1HeapRegionSize=" + (Footprint.REGION_BYTES >> 20) + "m"));
   }
 
   @Test

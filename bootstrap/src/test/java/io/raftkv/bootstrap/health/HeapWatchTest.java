@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.health;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,7 +10,8 @@ import org.junit.jupiter.api.Test;
 final class HeapWatchTest {
   private long stopped = 5_000; // before the watch began
   private long now;
-  private final HeapWatch watch = new HeapWatch(() -> stopped, now);
+  private long content;
+  private final HeapWatch watch = new HeapWatch(() -> stopped, () -> content, 5_800L << 20, now);
 
   private boolean minute(long stoppedMillis) {
     stopped += stoppedMillis;
@@ -24,6 +26,16 @@ final class HeapWatchTest {
     assertTrue(minute(50_000));
     assertTrue(minute(6_000));
     assertFalse(minute(100));
+  }
+
+  @Test
+  void onlyAHeapWithMuchContentIsCalledTooSmall() {
+    content = 15L << 20;
+    assertEquals(
+        "the heap has room (15 of 5800 MB are in use): give the server more processor time",
+        watch.cause());
+    content = 5_000L << 20;
+    assertTrue(watch.cause().startsWith("the heap of 5800 MB is too small"), watch.cause());
   }
 
   @Test

@@ -32,7 +32,29 @@ public final class Footprint {
   /** The memory for a client's objects and its place in the {@link RequestLedger}. */
   private static final int CLIENT_OVERHEAD_BYTES = 150;
 
+  /** The size of the heap's regions that the server's launcher sets. */
+  public static final int REGION_BYTES = 8 << 20;
+
+  /** The size up to which values fill regions well enough to count as they are. */
+  private static final int SMALL_VALUE_BYTES = 1 << 20;
+
+  private static final int ARRAY_HEADER_BYTES = 16;
+
   private Footprint() {}
+
+  /**
+   * Returns the memory for a value of this size. A large value counts with the part of its region
+   * that no other value of its size can use, because an object never crosses into a shared region.
+   */
+  public static long ofValue(int valueBytes) {
+    if (valueBytes <= SMALL_VALUE_BYTES) {
+      return valueBytes;
+    }
+    long array = (long) valueBytes + ARRAY_HEADER_BYTES;
+    return array <= REGION_BYTES
+        ? REGION_BYTES / (REGION_BYTES / array)
+        : Math.ceilDiv(array, REGION_BYTES) * REGION_BYTES;
+  }
 
   static long of(PackedRequests client) {
     return CLIENT_OVERHEAD_BYTES + (long) client.client().length() + client.size();
@@ -47,7 +69,7 @@ public final class Footprint {
         + (deadlineMillis == Command.NO_DEADLINE ? 0 : DEADLINE_OVERHEAD_BYTES)
         + (lease == Command.NO_LEASE ? 0 : ATTACHMENT_OVERHEAD_BYTES)
         + (long) key.size()
-        + valueBytes;
+        + ofValue(valueBytes);
   }
 
   private static long of(Command.Change change) {

@@ -42,6 +42,17 @@ final class FootprintTest {
   }
 
   @Test
+  void aLargeValueCountsWithThePartOfItsRegionsThatItLeavesUnusable() {
+    int mib = 1 << 20;
+    assertEquals(mib, Footprint.ofValue(mib));
+    assertEquals(8 * mib / 5, Footprint.ofValue(3 * mib / 2));
+    assertEquals(4L * mib, Footprint.ofValue(3 * mib));
+    assertEquals(8L * mib, Footprint.ofValue(4 * mib), "two values and their headers do not fit");
+    assertEquals(16L * mib, Footprint.ofValue(8 * mib));
+    assertEquals(apply(put("a", 0)) + 4L * mib, apply(put("b", 3 * mib)));
+  }
+
+  @Test
   void predictsTheMemoryThatACommandAdds() {
     long empty = apply(put("a", 0));
     assertTrue(empty > 100, "a key costs more than its bytes");

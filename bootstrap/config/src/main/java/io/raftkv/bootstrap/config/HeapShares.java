@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.config;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import io.raftkv.domain.state.Footprint;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 
@@ -41,13 +42,15 @@ public record HeapShares(long heapBytes) {
 
   /**
    * Returns how much of a heap values can fill. G1 gives whole regions to a value larger than half
-   * a region, so at worst half of the heap is lost.
+   * a region, so at worst half of the heap is lost. With the launcher's regions nothing is lost,
+   * because the {@link Footprint} of such a value counts its regions.
    *
    * @param regionBytes the size of a G1 region; 0 for other collectors
    * @param valueBytes the largest value
    */
   static long fillable(long heapBytes, long regionBytes, long valueBytes) {
-    return regionBytes > 0 && valueBytes >= regionBytes / 2 ? heapBytes / 2 : heapBytes;
+    boolean hasSmallRegions = regionBytes > 0 && regionBytes < Footprint.REGION_BYTES;
+    return hasSmallRegions && valueBytes >= regionBytes / 2 ? heapBytes / 2 : heapBytes;
   }
 
   private static long regionBytes() {

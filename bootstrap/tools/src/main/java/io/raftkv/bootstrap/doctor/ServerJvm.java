@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.doctor;
 
+import io.raftkv.domain.state.Footprint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -18,12 +19,15 @@ import java.util.stream.Stream;
  * @param regionBytes the size of a G1 region; 0 for other collectors
  */
 record ServerJvm(long heapBytes, long regionBytes) {
-  private static final String COLLECTOR = "-XX:+UseSerialGC"; // the default of bin/kvstore
+  /** The regions that bin/kvstore gives G1. They decide the limit for keys and values. */
+  private static final String REGIONS = "-XX:G1HeapRegionSize=" + Footprint.REGION_BYTES;
 
   /** The flags that set the heap. Others might write to the server's files or use its ports. */
   private static final Pattern HEAP_FLAGS =
       Pattern.compile(
           "-Xm[sx].*|-XX:[+-]?(Unlock\\w*|Use\\w*GC|G1\\w*|\\w*HeapSize|\\w*RAM\\w*)(=.*)?");
+
+  private static final Pattern USES_G1 = Pattern.compile("\\sUseG1GC\\s+= true");
 
   /** A source of these values. */
   @FunctionalInterface
@@ -40,8 +44,11 @@ record ServerJvm(long heapBytes, long regionBytes) {
   static ServerJvm by(Map<String, String> environment) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    // A JVM on a small machine would choose the serial collector, but bin/kvstore does not.
+    command.add("-XX:+AlwaysActAsServerClassMachine");
     Stream.of(
-            environment.getOrDefault("KVSTORE_GC", COLLECTOR),
+            REGIONS,
+            environment.getOrDefault("KVSTORE_GC", ""),
             environment.getOrDefault("KVSTORE_OPTS", ""))
         .flatMap(flags -> Stream.of(flags.split("\\s+")))
         .filter(flag -> HEAP_FLAGS.matcher(flag).matches())
@@ -55,7 +62,8 @@ record ServerJvm(long heapBytes, long regionBytes) {
     if (heap == 0) {
       throw new IOException(said.lines().findFirst().orElse("it prints nothing"));
     }
-    return new ServerJvm(heap, flag("G1HeapRegionSize", said));
+    boolean isG1 = USES_G1.matcher(said).find();
+    return new ServerJvm(heap, isG1 ? flag("G1HeapRegionSize", said) : 0);
   }
 
   private static long flag(String name, String said) {
