@@ -8,12 +8,15 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.BackupReply;
+import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Snapshot;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.port.StateExport;
 import io.raftkv.application.shard.PinnedImages;
 import io.raftkv.application.shard.ShardedSnapshots;
+import io.raftkv.application.shard.ShardedStores;
 import io.raftkv.application.visit.ImageReply;
 import io.raftkv.application.visit.ImageVisit;
 import io.raftkv.domain.command.Command;
@@ -25,6 +28,7 @@ import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.state.Lease;
 import io.raftkv.domain.state.ShardLayout;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,6 +41,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -47,10 +52,14 @@ final class ShardBackupsTest extends ShardsTestCase {
     super(true);
   }
 
-  private record Backup(Map<String, String> keys, ShardLayout layout) {}
+  private record Backup(Map<String, String> keys, ShardLayout layout, List<Lease> leases) {}
 
   /** Takes a backup. The action runs when the images are taken, and before they are written. */
   private Backup backup(Runnable meanwhile) {
+    return backup(asked, meanwhile);
+  }
+
+  private static Backup backup(LocalShards node, Runnable meanwhile) {
     List<Backup> written = new ArrayList<>();
     StateExport export =
         state -> {
@@ -67,10 +76,10 @@ final class ShardBackupsTest extends ShardsTestCase {
             throw new IOException("void");
           }
           assertEquals(state.view().keys(), keys.size());
-          written.add(new Backup(keys, ShardLayout.of(state.shards())));
+          written.add(new Backup(keys, ShardLayout.of(state.shards()), state.leases()));
           return new Snapshot("s", 1, 1, keys.size(), 1, InputStream::nullInputStream);
         };
-    BackupReply reply = new ShardedSnapshots(asked, export).backup(Runnable::run).join();
+    BackupReply reply = new ShardedSnapshots(node, export).backup(Runnable::run).join();
     assertNull(assertInstanceOf(BackupReply.Opened.class, reply, reply.toString()).doubt());
     return written.getLast();
   }
@@ -164,6 +173,44 @@ final class ShardBackupsTest extends ShardsTestCase {
                           });
                     }));
     assertEquals(Map.of("m/1", "old", "m/2", "old"), backup.keys());
+  }
+
+  /** Gives the key m/1 a new lease of as many hours as its id, and then ends the lease before. */
+  private void rebind(long lease) {
+    KeyValueStore store = new ShardedStores(groups).forCaller(ANYBODY);
+    store.leases().grant(Duration.ofHours(lease), lease).join();
+    store
+        .put(new Command.Put(Key.of("m/1"), Value.of("v"), 0, Precondition.NONE, lease), null)
+        .join();
+    if (lease > 1) {
+      assertInstanceOf(LeaseReply.Done.class, store.leases().revoke(lease - 1).join());
+    }
+  }
+
+  /** The key's lease exists neither when the backup begins, nor in the first group's image. */
+  @Test
+  void aKeyStaysThatChangesItsLeaseBetweenTheImages() throws InterruptedException {
+    split();
+    rebind(1);
+    try (LocalShards node =
+        new LocalShards(
+            groups,
+            network ->
+                (address, visit, deadline) -> {
+                  if (!(visit.question() instanceof ImageVisit.Pin)) {
+                    return network.ask(address, visit, deadline);
+                  }
+                  rebind(2);
+                  var pinned = network.ask(address, visit, deadline).join();
+                  rebind(3);
+                  return CompletableFuture.completedFuture(pinned);
+                })) {
+      Backup backup = backup(node, () -> {});
+      assertEquals(Map.of("m/1", "v"), backup.keys());
+      assertEquals(
+          List.of(Duration.ofHours(2), Duration.ofHours(3)),
+          backup.leases().stream().map(one -> Duration.ofMillis(one.timeToLiveMillis())).toList());
+    }
   }
 
   @Test

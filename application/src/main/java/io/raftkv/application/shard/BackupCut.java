@@ -5,6 +5,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.state.HeldKeys;
+import io.raftkv.domain.state.Lease;
 import io.raftkv.domain.state.MergedState;
 import io.raftkv.domain.state.StateFrame;
 import io.raftkv.domain.state.StateImage;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** One attempt to take images of all groups that belong together. For one thread; blocks. */
@@ -48,9 +50,14 @@ final class BackupCut implements AutoCloseable {
     Lull lull = doubt == null ? new Lull(groups, shards) : null;
     StateImage first;
     boolean wasQuiet;
+    // The image of a shard may name a lease that ends before the first group's image is taken.
+    Map<Long, Lease> ended = new ConcurrentHashMap<>();
+    Runnable stopListening =
+        groups.first().stateMachine().leases().onEnd(lease -> ended.put(lease.id(), lease));
     try {
       first = pin(shards, lull == null ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE);
     } finally {
+      stopListening.run();
       wasQuiet = lull == null || lull.end();
     }
     if (!wasQuiet) {
@@ -59,7 +66,7 @@ final class BackupCut implements AutoCloseable {
     if (!MergedState.isWhole(images)) {
       throw new Missed("keys are on their way between two shards");
     }
-    return new MergedState(StateFrame.forBackup(first), images);
+    return new MergedState(StateFrame.forBackup(first), images, ended);
   }
 
   /** Returns the shards that serve keys, and notes whether all of them have a quorum. */
@@ -83,9 +90,7 @@ final class BackupCut implements AutoCloseable {
     return shards;
   }
 
-  /**
-   * Takes all images. That of the first group comes last, so that it has the leases of all keys.
-   */
+  /** Takes all images. That of the first group comes last, so that no lease is too new for it. */
   private StateImage pin(List<Shard> shards, ReadConsistency consistency) throws Missed {
     Map<Shard, CompletableFuture<@Nullable HeldKeys>> asked = new LinkedHashMap<>();
     shards.forEach(shard -> asked.put(shard, pin(shard, consistency)));

@@ -8,6 +8,8 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,7 @@ public final class LeaseTable {
   private final ConcurrentNavigableMap<Long, Lease> leases = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListSet<Attachment> attachments =
       new ConcurrentSkipListSet<>(BY_LEASE_AND_KEY);
+  private final List<Consumer<Lease>> endListeners = new CopyOnWriteArrayList<>();
 
   LeaseTable() {}
 
@@ -66,6 +69,15 @@ public final class LeaseTable {
             .iterator();
   }
 
+  /**
+   * Tells the listener of each lease that ends in this table, on the apply thread. Returns the
+   * action that removes the listener.
+   */
+  public Runnable onEnd(Consumer<Lease> listener) {
+    endListeners.add(listener);
+    return () -> endListeners.remove(listener);
+  }
+
   void add(Lease lease) {
     leases.put(lease.id(), lease);
   }
@@ -73,6 +85,7 @@ public final class LeaseTable {
   /** Removes a lease, whose keys are to be removed next. */
   void remove(Lease lease) {
     leases.remove(lease.id());
+    endListeners.forEach(listener -> listener.accept(lease));
   }
 
   void attach(Key key, VersionedValue versioned) {

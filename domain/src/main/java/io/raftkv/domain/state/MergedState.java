@@ -6,20 +6,29 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.ShardEntry;
+import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** The keys of several groups as one state. Each group is read at a revision of its own. */
+/**
+ * The keys of several groups as one state. Each group is read at a revision of its own.
+ *
+ * <p>The state has every key of every image, even if the frame lacks the key's lease. The frame is
+ * from another moment, and the key may have changed to another lease before its old one ended.
+ */
 public final class MergedState implements StateSource {
+  /** The time to live of a key's lease if nobody knows the true one any more. */
+  public static final Duration UNKNOWN_LEASE_TIME = Duration.ofMinutes(1);
+
   private static final Comparator<Key> FIRST_TO_LAST =
       Comparator.nullsFirst(Comparator.naturalOrder());
 
   private final StateFrame frame;
   private final List<Part> parts;
-  private final Map<Long, Lease> leases = new HashMap<>();
+  private final Map<Long, Lease> leases = new TreeMap<>();
   private final View view;
 
   /** The keys of a range, and the image that has them. */
@@ -27,6 +36,15 @@ public final class MergedState implements StateSource {
 
   /** Merges images that share no key, and must stay open meanwhile. Reads all keys once. */
   public MergedState(StateFrame frame, List<? extends HeldKeys> images) {
+    this(frame, images, Map.of());
+  }
+
+  /**
+   * Works as the other constructor.
+   *
+   * @param ended leases that ended before the frame was taken, by id; those that keys name are kept
+   */
+  public MergedState(StateFrame frame, List<? extends HeldKeys> images, Map<Long, Lease> ended) {
     this.frame = frame;
     this.parts =
         images.stream()
@@ -34,7 +52,7 @@ public final class MergedState implements StateSource {
             .sorted(Comparator.comparing(part -> part.range().from(), FIRST_TO_LAST))
             .toList();
     frame.leases().forEach(lease -> leases.put(lease.id(), lease));
-    this.view = measure();
+    this.view = measure(ended);
   }
 
   /** Returns whether exactly one image holds each key. Otherwise keys moved between the images. */
@@ -49,7 +67,7 @@ public final class MergedState implements StateSource {
     return known.isAll();
   }
 
-  private View measure() {
+  private View measure(Map<Long, Lease> ended) {
     StateCheck check = new StateCheck();
     shards().forEach(check::add);
     if (compacted() != Command.Compact.NEVER) {
@@ -59,6 +77,12 @@ public final class MergedState implements StateSource {
     scan(
         entry -> {
           VersionedValue versioned = entry.versioned();
+          long id = versioned.lease();
+          if (id != Command.NO_LEASE && !leases.containsKey(id)) {
+            Lease lease = ended.getOrDefault(id, unknownLease(id));
+            leases.put(id, lease);
+            check.addAtAnyTime(lease);
+          }
           check.add(
               entry.key(),
               versioned.value(),
@@ -85,6 +109,10 @@ public final class MergedState implements StateSource {
         check.hash(),
         from.storeId(),
         from.restored());
+  }
+
+  private Lease unknownLease(long id) {
+    return new Lease(id, UNKNOWN_LEASE_TIME.toMillis(), Math.max(1, frame.view().appliedIndex()));
   }
 
   @Override
@@ -114,7 +142,7 @@ public final class MergedState implements StateSource {
 
   @Override
   public List<Lease> leases() {
-    return frame.leases();
+    return List.copyOf(leases.values());
   }
 
   @Override
@@ -125,19 +153,13 @@ public final class MergedState implements StateSource {
           .scan(
               part.range(),
               entry -> {
-                goesOn[0] = !hasLease(entry) || visitor.test(entry);
+                goesOn[0] = visitor.test(entry);
                 return goesOn[0];
               });
       if (!goesOn[0]) {
         return;
       }
     }
-  }
-
-  /** Returns whether the key's lease, if it names one, still exists in the first group. */
-  private boolean hasLease(KeyEntry entry) {
-    long id = entry.versioned().lease();
-    return id == Command.NO_LEASE || leases.containsKey(id);
   }
 
   @Override

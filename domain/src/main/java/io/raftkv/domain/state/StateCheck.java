@@ -36,6 +36,11 @@ public final class StateCheck implements StateSink {
     if (keys > 0 || leases.get(lease.id()) != null) {
       throw new IllegalArgumentException("a lease was added twice, or behind the keys");
     }
+    addAtAnyTime(lease);
+  }
+
+  /** Adds a new lease, even after keys. The hash does not depend on the order. */
+  void addAtAnyTime(Lease lease) {
     leases.add(lease);
     hash.add(lease);
   }

@@ -208,6 +208,23 @@ final class ShardToolsTest {
     assertEquals(List.of("a", "m2", "m3", "z"), keys(backup(first, shard)));
   }
 
+  /** The entries that are lost may have given the key another lease. */
+  @Test
+  void aKeyStaysIfItsShardIsOlderThanTheEndOfItsLease() throws Exception {
+    first.add(new Command.RevokeLease(7));
+    Path backup = backup(first, shard);
+    assertEquals(List.of("a", "m2", "z"), keys(backup));
+    assertEquals(60_000, load(backup).leases().all().getFirst().timeToLiveMillis());
+    restore(backup, "x", new NewCluster("x", NODES, 0));
+    assertEquals(List.of("m2"), keys(snapshot("x/shards/1")));
+  }
+
+  @Test
+  void aKeyStaysIfTheFirstGroupIsOlderThanItsLease() throws Exception {
+    first.removeFirst();
+    assertEquals(List.of("a", "m2", "z"), keys(backup(first, shard)));
+  }
+
   @Test
   void aServerAloneGetsOnePlainStore() throws Exception {
     restore(backup(first, shard), "alone", null);

@@ -8,15 +8,20 @@ import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.edge.Admission;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
+import io.raftkv.domain.state.MergedState;
 import io.raftkv.protocol.etcd.SnapshotResponse;
 import java.nio.ByteBuffer;
-import java.util.HashSet;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
 /** Reads of all keys at one revision. */
@@ -74,11 +79,46 @@ final class WholeStore {
     return (int) hash.getValue();
   }
 
-  /** Returns the leases that have keys on the page. The others belong to other users. */
-  private static List<Leases.Held> used(List<Leases.Held> leases, PageReply.Page page) {
-    Set<Long> ids = new HashSet<>();
-    page.entries().forEach(entry -> ids.add(entry.versioned().lease()));
-    return leases.stream().filter(lease -> ids.contains(lease.id())).toList();
+  /**
+   * Returns the leases for a snapshot. Each lease of a key is among them, since a key without its
+   * lease would be left out by an import, and would never expire in etcd.
+   *
+   * @param before the leases before the keys were read
+   * @param after the leases after the keys were read
+   * @param withUnused whether to keep leases without keys, which may belong to other users
+   */
+  static List<Leases.Held> leasesOf(
+      List<KeyEntry> keys, List<Leases.Held> before, List<Leases.Held> after, boolean withUnused) {
+    Map<Long, Leases.Held> known = new HashMap<>();
+    Stream.concat(before.stream(), after.stream()).forEach(lease -> known.put(lease.id(), lease));
+    Map<Long, Leases.Held> kept = new TreeMap<>();
+    if (withUnused) {
+      after.forEach(lease -> kept.put(lease.id(), lease));
+    }
+    Duration time = MergedState.UNKNOWN_LEASE_TIME;
+    keys.stream()
+        .map(entry -> entry.versioned().lease())
+        .filter(id -> id != Command.NO_LEASE)
+        .forEach(id -> kept.put(id, known.getOrDefault(id, new Leases.Held(id, time, time))));
+    return List.copyOf(kept.values());
+  }
+
+  private CompletableFuture<Void> start(
+      SnapshotStream stream, Admission.Granted caller, List<Leases.Held> before) {
+    return read(caller, 0)
+        .thenCompose(
+            page ->
+                LeaseService.all(caller.store().leases())
+                    .thenAcceptAsync(
+                        after ->
+                            stream.start(
+                                SnapshotFile.of(
+                                    page,
+                                    leasesOf(
+                                        page.entries(), before, after, caller.reachesAllKeys()),
+                                    heads.term()),
+                                heads.of(caller, KeyRange.ALL).at(page.storeRevision())),
+                        scans));
   }
 
   /** Sends the store as a file of etcd. */
@@ -93,18 +133,8 @@ final class WholeStore {
         .enter(
             caller -> {
               var _ =
-                  read(caller, 0)
-                      .thenCombine(
-                          LeaseService.all(caller.store().leases()),
-                          (page, leases) -> {
-                            stream.start(
-                                SnapshotFile.of(
-                                    page,
-                                    caller.reachesAllKeys() ? leases : used(leases, page),
-                                    heads.term()),
-                                heads.of(caller, KeyRange.ALL).at(page.storeRevision()));
-                            return page;
-                          })
+                  LeaseService.all(caller.store().leases())
+                      .thenCompose(before -> start(stream, caller, before))
                       .exceptionally(
                           fault -> {
                             client.onError(Answer.statusOf(fault).asRuntimeException());
