@@ -118,8 +118,11 @@ final class ShardWatcher {
         for (KeyChange change : changed.shown()) {
           changes.add(
               change.key().utf8()
-                  + "="
-                  + new String(change.now().value().toByteArray(), StandardCharsets.UTF_8));
+                  + (change.now().isTombstone()
+                      ? " removed"
+                      : "="
+                          + new String(
+                              change.now().value().toByteArray(), StandardCharsets.UTF_8)));
         }
       }
     }

@@ -10,6 +10,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.shard.LeaseCopies;
 import io.raftkv.application.visit.Neighbours;
 import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
@@ -22,9 +23,13 @@ import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.DirectoryHead;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.Retention;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,6 +41,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches over shards, mostly at a node that has none of them. */
 final class ShardWatchesTest extends ShardsTestCase {
@@ -70,6 +77,7 @@ final class ShardWatchesTest extends ShardsTestCase {
             .mapToLong(
                 note ->
                     note instanceof WatchReply.Note.Piece piece
+                            && !piece.change().now().isTombstone()
                         ? piece.change().now().value().size()
                         : 0)
             .sum()
@@ -149,6 +157,25 @@ final class ShardWatchesTest extends ShardsTestCase {
           WatchSignal.Compacted.OVER_SHARDS,
           new ShardWatcher(KeyRange.ALL).open(distant, 0, false, foreign).ended);
     }
+  }
+
+  /** The shard gives its key away before it has heard that the lease has ended. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theEndOfALeaseIsReportedDuringAMerge(boolean intoNeighbour) throws Exception {
+    long neighbour = split(range("k", "m"));
+    long id = split(range("m", "p"));
+    var _ = store().leases().grant(Duration.ofMinutes(5), 7).join();
+    ShardWatcher watcher = new ShardWatcher(range("m", "p")).begin(distant);
+    Command.Put put = new Command.Put(Key.of("m"), Value.of("1"), 0, Precondition.NONE, 7);
+    assertInstanceOf(WriteReply.Applied.class, store().put(put, null).join());
+    var _ = groups.first().store().leases().revoke(7).join();
+    merge(id, intoNeighbour ? neighbour : 0);
+    new LeaseCopies(groups).endOrphans();
+    write("n", "1");
+    await("a later change", () -> watcher.ended != null || watcher.changes.contains("n=1"));
+    assertEquals(List.of("m=1", "m removed", "n=1"), watcher.await(0));
+    assertTrue(state(neighbour).territory().keepsLapsed());
   }
 
   @Test

@@ -88,6 +88,7 @@ final class Relocation {
       var _ = release(); // so that the source knows the last attempt
       return;
     }
+    LeaseCopies.keepLapsed(source, to);
     awaitApplied(from); // its history does not show how the keys once came to it
     copy();
     for (int round = 0;

@@ -11,11 +11,11 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The codec of a later version. It has a format 5, which only a new command needs. Here that
+ * The codec of a later version. It has a format 6, which only a new command needs. Here that
  * command is the one that sets a deadline.
  */
 final class CodecToCome implements BatchCodec {
-  private static final int FORMAT = 5;
+  private static final int FORMAT = 6;
 
   private final BatchCodec known = new StorageBatchCodec();
 

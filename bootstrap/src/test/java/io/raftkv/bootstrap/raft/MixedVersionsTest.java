@@ -88,7 +88,7 @@ final class MixedVersionsTest {
       assertEquals(HELD_BACK, writeNew("n2"), leader);
     }
     assertEquals(
-        List.of("5.0.0", "5.0.0", "4.0.0"),
+        List.of("6.0.0", "6.0.0", "5.0.0"),
         nodes.get("n1").node().cluster().members().join().stream()
             .map(Cluster.Member::version)
             .toList());
@@ -104,7 +104,7 @@ final class MixedVersionsTest {
     TestNodes.await("n3 stops", () -> nodes.get("n3").node().obstacle() == Refusal.OUTDATED);
     String trouble = String.valueOf(nodes.get("n3").node().participation().trouble());
     assertTrue(
-        trouble.matches("entry [0-9]+ of the log was written by a newer RaftKV \\(format 5.*"),
+        trouble.matches("entry [0-9]+ of the log was written by a newer RaftKV \\(format 6.*"),
         trouble);
     write("n1");
     restart("n3", new CodecToCome());
@@ -123,6 +123,6 @@ final class MixedVersionsTest {
     ChangeReply.Refused refused =
         assertInstanceOf(
             ChangeReply.Refused.class, nodes.get("n1").node().cluster().join(older).join());
-    assertTrue(refused.reason().contains("it runs version 4.0.0, which"), refused.reason());
+    assertTrue(refused.reason().contains("it runs version 5.0.0, which"), refused.reason());
   }
 }

@@ -12,6 +12,7 @@ public sealed interface ShardEntry
         ShardEntry.Handover,
         ShardEntry.ClaimGate,
         ShardEntry.Loan,
+        ShardEntry.KeepsLapsed,
         Shard,
         Claim {
   /**
@@ -70,6 +71,9 @@ public sealed interface ShardEntry
    * @param pausedUntilMillis the replicated time before which the group grants no more
    */
   record ClaimGate(long granted, long pausedUntilMillis) implements ShardEntry {}
+
+  /** The note that the group has applied {@link ShardStep.KeepLapsed}. */
+  record KeepsLapsed() implements ShardEntry {}
 
   /** The first group's note that a shard may have a copy of a lease. */
   record Loan(long lease, long shard) implements ShardEntry {}

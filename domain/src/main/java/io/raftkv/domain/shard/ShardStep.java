@@ -131,6 +131,13 @@ public sealed interface ShardStep {
     }
   }
 
+  /**
+   * Makes the group keep a key that it does not serve when the lease of the key ends. The key
+   * counts as expired, and the group that serves it next removes it with {@link Hold}. So watches
+   * hear of the removal. Before this step, a group drops such a key without an event.
+   */
+  record KeepLapsed() implements ShardStep {}
+
   /** Replaces the users, API keys and roles by those of the first group. */
   record AdoptDirectory(List<DirectoryEntry> entries) implements ShardStep {
     /** Copies the list. */
@@ -157,6 +164,7 @@ public sealed interface ShardStep {
         yield sum;
       }
       case AdoptDirectory directory -> 64 + 512 * directory.entries().size();
+      case KeepLapsed _ -> 64;
       case Lend lend -> 64 + 8 * lend.leases().size();
       case EndCopies end -> 64 + 16 * end.leases().size();
       case Advance _, Merge _, Remove _, CopyLease _ -> 64;

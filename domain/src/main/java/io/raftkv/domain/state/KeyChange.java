@@ -1,5 +1,6 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,13 @@ public record KeyChange(
   }
 
   private static @Nullable VersionedValue existing(@Nullable VersionedValue previous) {
-    return previous == null || previous.isTombstone() ? null : previous;
+    if (previous == null || previous.isTombstone()) {
+      return null;
+    }
+    // Clients have never seen the version that marks the end of a lease during a move.
+    VersionedValue leased =
+        previous.deadlineMillis() == KeyTransfer.LAPSED_MILLIS ? previous.previous() : null;
+    return leased != null && leased.lease() != Command.NO_LEASE ? leased : previous;
   }
 
   /** Returns 1 if the change created the key, -1 if it removed the key, and otherwise 0. */

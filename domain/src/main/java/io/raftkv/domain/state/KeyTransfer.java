@@ -3,6 +3,7 @@ package io.raftkv.domain.state;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.shard.Arrival;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,11 +11,16 @@ import org.jspecify.annotations.Nullable;
  * no revision. Apply thread only.
  */
 final class KeyTransfer {
+  /** The deadline of a key whose lease has ended while the group did not serve the key. */
+  static final long LAPSED_MILLIS = 1;
+
   private final KeySpace keySpace;
   private final LivingKeys living;
+  private final Territory territory;
   private final ChangeListener listener;
 
-  KeyTransfer(KeySpace keySpace, LivingKeys living, ChangeListener listener) {
+  KeyTransfer(KeySpace keySpace, LivingKeys living, Territory territory, ChangeListener listener) {
+    this.territory = territory;
     this.keySpace = keySpace;
     this.living = living;
     this.listener = listener;
@@ -25,21 +31,51 @@ final class KeyTransfer {
     Key key = arrival.key();
     Arrival.Content content = arrival.content();
     discard(key, revision);
-    // A key whose lease has ended meanwhile has left with it.
-    if (content != null
-        && (content.lease() == Command.NO_LEASE || living.leases().get(content.lease()) != null)) {
-      VersionedValue next =
-          VersionedValue.of(
-              content.value(),
-              content.version(),
-              content.createRevision(),
-              content.modRevision(),
-              content.deadlineMillis(),
-              content.lease(),
-              null);
-      living.add(key, next);
-      replace(key, next);
+    if (content == null) {
+      return;
     }
+    VersionedValue next =
+        VersionedValue.of(
+            content.value(),
+            content.version(),
+            content.createRevision(),
+            content.modRevision(),
+            content.deadlineMillis(),
+            content.lease(),
+            null);
+    if (content.lease() == Command.NO_LEASE || living.leases().get(content.lease()) != null) {
+      add(key, next);
+    } else if (territory.keepsLapsed()) {
+      add(key, lapsed(next, revision));
+    }
+  }
+
+  /** Handles the end of the lease of a key that exists. */
+  void endLease(Key key, long revision) {
+    if (territory.keepsLapsed()) {
+      VersionedValue current = Objects.requireNonNull(keySpace.newest(key));
+      living.remove(key, current);
+      add(key, lapsed(current, revision));
+    } else {
+      discard(key, revision);
+    }
+  }
+
+  /** Returns the version that waits for its removal by the group that serves the key next. */
+  private static VersionedValue lapsed(VersionedValue leased, long revision) {
+    return VersionedValue.of(
+        leased.value(),
+        leased.version(),
+        leased.createRevision(),
+        Math.max(revision, leased.modRevision()),
+        LAPSED_MILLIS,
+        Command.NO_LEASE,
+        leased);
+  }
+
+  private void add(Key key, VersionedValue next) {
+    living.add(key, next);
+    replace(key, next);
   }
 
   /** Deletes the key if it exists. */

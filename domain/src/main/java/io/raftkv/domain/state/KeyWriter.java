@@ -39,7 +39,7 @@ final class KeyWriter {
     this.territory = territory;
     this.keySpace = new KeySpace(retention);
     this.living = new LivingKeys(hash, new DeadlineIndex(), new LeaseTable(), 0, 0);
-    this.transfer = new KeyTransfer(keySpace, living, listener);
+    this.transfer = new KeyTransfer(keySpace, living, territory, listener);
     this.hash = hash;
     this.listener = listener;
     this.history = new ChangeHistory(retention, 0);
@@ -52,7 +52,7 @@ final class KeyWriter {
     this.keySpace = loaded.keySpace;
     this.living =
         new LivingKeys(loaded.hash, loaded.deadlines, loaded.leases, at.keys(), loaded.bytes());
-    this.transfer = new KeyTransfer(keySpace, living, listener);
+    this.transfer = new KeyTransfer(keySpace, living, territory, listener);
     this.hash = loaded.hash;
     this.listener = listener;
     this.history = new ChangeHistory(retention, at.revision());
@@ -289,7 +289,7 @@ final class KeyWriter {
     for (Lease lease : ended) {
       for (Key key : leases().keys(lease.id())) {
         if (!territory.holds(key)) { // another group serves it, or soon will
-          transfer.discard(key, revision);
+          transfer.endLease(key, revision);
           continue;
         }
         if (removed == 0) {

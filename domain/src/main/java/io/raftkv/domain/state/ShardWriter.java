@@ -2,6 +2,7 @@ package io.raftkv.domain.state;
 
 import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.access.DirectoryHead;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -52,6 +53,10 @@ final class ShardWriter {
         yield done(shard);
       }
       case ShardStep.EndCopies(List<Arrival.LeaseCopy> copies) -> leases.endCopies(copies);
+      case ShardStep.KeepLapsed _ -> {
+        territory.keepLapsed();
+        yield done(keys.revision());
+      }
       case ShardStep.AdoptDirectory _ ->
           throw new IllegalArgumentException("a step about the directory");
     };
@@ -89,8 +94,18 @@ final class ShardWriter {
       keys.reach(Math.max(hold.revision(), keys.revision() + 1));
       territory.journal().took(hold.move(), range, keys.revision());
       territory.hold(territory.held().or(KeyRanges.of(List.of(range))), hold.attempt());
+      removeLapsed();
     }
     return done(keys.revision());
+  }
+
+  /** Removes the keys whose lease has ended on their way here, before anybody can read them. */
+  private void removeLapsed() {
+    List<Command.Lapsed> lapsed =
+        keys.deadlines().due(KeyTransfer.LAPSED_MILLIS, Integer.MAX_VALUE);
+    if (territory.keepsLapsed() && !lapsed.isEmpty()) {
+      var _ = keys.expire(new Command.Expire(lapsed));
+    }
   }
 
   private Outcome adopt(ShardStep.Adopt adopt) {

@@ -28,6 +28,7 @@ public final class Territory {
   private final MoveJournal journal = new MoveJournal();
   private volatile long attempt;
   private long lastId;
+  private volatile boolean keepsLapsed;
 
   Territory(StateHash hash) {
     this.hash = hash;
@@ -82,6 +83,18 @@ public final class Territory {
     return now.isAll() || ranges.stream().allMatch(now::covers);
   }
 
+  /** Returns whether keys that the group does not serve stay when their lease ends. */
+  public boolean keepsLapsed() {
+    return keepsLapsed;
+  }
+
+  void keepLapsed() {
+    if (!keepsLapsed) {
+      keepsLapsed = true;
+      hash.add(ShardDigest.of(new ShardEntry.KeepsLapsed()));
+    }
+  }
+
   /** Returns when ranges came to this group and left it. */
   public MoveJournal journal() {
     return journal;
@@ -113,6 +126,9 @@ public final class Territory {
     entries.addAll(entries(map));
     entries.addAll(claims.entries());
     entries.addAll(loans.entries());
+    if (keepsLapsed) {
+      entries.add(new ShardEntry.KeepsLapsed());
+    }
     return entries;
   }
 
@@ -152,6 +168,7 @@ public final class Territory {
           map = new ShardMap(map.all(), map.together(), plus(map.handovers(), move));
       case ShardEntry.ClaimGate gate -> claims.replace(gate);
       case ShardEntry.Loan loan -> loans.add(loan);
+      case ShardEntry.KeepsLapsed _ -> keepLapsed();
       case Claim claim -> {
         check(claims.find(claim.id()) == null);
         claims.add(claim);

@@ -5,6 +5,7 @@ import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Comparison;
+import io.raftkv.domain.shard.ShardStep;
 import java.util.Collection;
 
 /** The versions of the format of batches. Each batch has the oldest one that can express it. */
@@ -21,11 +22,17 @@ final class BatchFormat {
   /** The format that also has shards. */
   static final byte FOURTH = 4;
 
-  static final byte NEWEST = FOURTH;
+  /** The format that also has the commands for which {@link #needsFifth} holds. */
+  static final byte FIFTH = 5;
+
+  static final byte NEWEST = FIFTH;
 
   private BatchFormat() {}
 
   static byte of(CommandBatch batch) {
+    if (batch.commands().stream().anyMatch(BatchFormat::needsFifth)) {
+      return FIFTH;
+    }
     if (batch.commands().stream()
         .anyMatch(one -> one instanceof Command.ForShards || one instanceof Command.ForClaims)) {
       return FOURTH;
@@ -34,6 +41,13 @@ final class BatchFormat {
       return THIRD;
     }
     return anyNeedsSecond(batch.commands()) ? SECOND : FIRST;
+  }
+
+  private static boolean needsFifth(Command command) {
+    return switch (command) {
+      case Command.ForShards(ShardStep.KeepLapsed _) -> true;
+      default -> false;
+    };
   }
 
   private static boolean needsThird(Command command) {

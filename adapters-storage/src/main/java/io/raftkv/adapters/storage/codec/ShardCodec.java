@@ -33,6 +33,7 @@ final class ShardCodec {
   private static final byte KEEP_TOGETHER = 14;
   private static final byte LET_SPLIT = 15;
   private static final byte LEND = 16;
+  private static final byte KEEP_LAPSED = 37;
 
   private static final int CONTENT_BYTES = 4 + 5 * Long.BYTES;
 
@@ -68,6 +69,7 @@ final class ShardCodec {
           }
           case ShardStep.Lend lend -> 12 + 8 * lend.leases().size();
           case ShardStep.CopyLease _ -> 16;
+          case ShardStep.KeepLapsed _ -> 0;
           case ShardStep.EndCopies end -> 4 + 16 * end.leases().size();
         };
   }
@@ -118,6 +120,7 @@ final class ShardCodec {
         out.put(LEND).putLong(shard).putInt(leases.size());
         leases.forEach(out::putLong);
       }
+      case ShardStep.KeepLapsed _ -> out.put(KEEP_LAPSED);
       case ShardStep.CopyLease(var lease) -> encode(lease, out.put(COPY_LEASE));
       case ShardStep.EndCopies(var leases) -> {
         out.put(END_COPIES).putInt(leases.size());
@@ -189,6 +192,7 @@ final class ShardCodec {
       }
       case ADOPT_DIRECTORY -> new ShardStep.AdoptDirectory(list(in, DirectoryCodec::decode));
       case LEND -> new ShardStep.Lend(in.getLong(), list(in, ByteBuffer::getLong));
+      case KEEP_LAPSED -> new ShardStep.KeepLapsed();
       case COPY_LEASE -> new ShardStep.CopyLease(lease(in));
       case END_COPIES -> new ShardStep.EndCopies(list(in, ShardCodec::lease));
       default -> throw new IllegalArgumentException("unknown step of a shard " + tag);

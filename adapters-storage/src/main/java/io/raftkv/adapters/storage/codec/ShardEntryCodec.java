@@ -20,6 +20,7 @@ public final class ShardEntryCodec {
   private static final byte CLAIM_GATE = 7;
   private static final byte CLAIM = 8;
   private static final byte LOAN = 9;
+  private static final byte KEEPS_LAPSED = 30;
 
   private ShardEntryCodec() {}
 
@@ -29,6 +30,7 @@ public final class ShardEntryCodec {
         + switch (entry) {
           case ShardEntry.Holding(KeyRanges held, _) -> 8 + RangeCodec.size(held.parts());
           case ShardEntry.LastId _ -> 8;
+          case ShardEntry.KeepsLapsed _ -> 0;
           case ShardEntry.Together keys -> 8 + RangeCodec.size(keys.range());
           case ShardEntry.Handover move -> 24 + RangeCodec.size(move.range());
           case ShardEntry.ClaimGate _, ShardEntry.Loan _ -> 16;
@@ -43,6 +45,7 @@ public final class ShardEntryCodec {
       case ShardEntry.Holding(KeyRanges held, long attempt) ->
           RangeCodec.encode(held.parts(), out.put(HOLDING).putLong(attempt));
       case ShardEntry.LastId(long id) -> out.put(LAST_ID).putLong(id);
+      case ShardEntry.KeepsLapsed _ -> out.put(KEEPS_LAPSED);
       case Shard shard -> {
         out.put(SHARD_WITH_PARTNER)
             .putLong(shard.id())
@@ -78,6 +81,7 @@ public final class ShardEntryCodec {
         yield new ShardEntry.Holding(new KeyRanges(RangeCodec.decodeAll(in)), attempt);
       }
       case LAST_ID -> new ShardEntry.LastId(in.getLong());
+      case KEEPS_LAPSED -> new ShardEntry.KeepsLapsed();
       case SHARD, SHARD_WITH_PARTNER -> {
         long id = in.getLong();
         long attempt = in.getLong();

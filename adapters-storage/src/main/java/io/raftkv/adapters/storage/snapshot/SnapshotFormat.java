@@ -13,8 +13,11 @@ final class SnapshotFormat {
   static final int BLOCK_HEADER_BYTES = 13;
   static final int SHA256_BYTES = 32;
 
-  /** The newest version, for states with shards. */
-  static final int VERSION = 8;
+  /** The newest version, for states with entries that no earlier version has. */
+  static final int VERSION = 9;
+
+  /** The version for states with shards. */
+  static final int VERSION_WITH_SHARDS = 8;
 
   /** The version for states with named roles, users with a root, or a demand for credentials. */
   static final int VERSION_WITH_ROLES = 7;

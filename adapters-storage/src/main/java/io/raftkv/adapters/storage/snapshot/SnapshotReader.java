@@ -139,7 +139,7 @@ public final class SnapshotReader {
     ByteBuffer start = ByteBuffer.wrap(in.readNBytes(length));
     in.reset();
     return start.remaining() == length
-        && start.getShort(SnapshotFormat.MAGIC_BYTES) == SnapshotFormat.VERSION;
+        && start.getShort(SnapshotFormat.MAGIC_BYTES) >= SnapshotFormat.VERSION_WITH_SHARDS;
   }
 
   /** Returns whether a file that begins like this may be a snapshot, of any format version. */
@@ -191,6 +191,7 @@ public final class SnapshotReader {
   private Store store(int version) throws IOException, MalformedSnapshotException {
     return switch (version) {
       case SnapshotFormat.VERSION,
+          SnapshotFormat.VERSION_WITH_SHARDS,
           SnapshotFormat.VERSION_WITH_ROLES,
           SnapshotFormat.VERSION_WITH_LEASES -> {
         ByteBuffer first = storeBlock(Long.BYTES + 1);

@@ -111,8 +111,11 @@ public final class SnapshotWriter {
 
   /** Returns the least version that has everything in the state, apart from its view. */
   private static int leastVersion(StateSource image) {
-    if (!image.shards().isEmpty()) {
+    if (image.shards().contains(new ShardEntry.KeepsLapsed())) {
       return SnapshotFormat.VERSION;
+    }
+    if (!image.shards().isEmpty()) {
+      return SnapshotFormat.VERSION_WITH_SHARDS;
     }
     if (image.directory().stream().anyMatch(DirectoryCodec::isNewerThanFirstRelease)) {
       return SnapshotFormat.VERSION_WITH_ROLES;

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -105,11 +106,22 @@ final class ShardCodecTest {
     }
   }
 
+  @Test
+  void theStepThatKeepsLapsedKeysNeedsTheFifthFormat() throws Exception {
+    CommandBatch batch =
+        new CommandBatch(8, List.of(new Command.ForShards(new ShardStep.KeepLapsed())));
+    ByteBuffer bytes = ByteBuffer.allocate(BatchEncoder.size(batch));
+    BatchEncoder.encode(batch, bytes);
+    assertEquals(BatchFormat.FIFTH, bytes.get(0));
+    assertEquals(batch, BatchDecoder.decode(bytes.flip()));
+  }
+
   static Stream<ShardEntry> entries() {
     return Stream.of(
         new ShardEntry.Holding(KeyRanges.ALL.without(RANGE), 3),
         new ShardEntry.Holding(KeyRanges.NONE, 0),
         new ShardEntry.LastId(4),
+        new ShardEntry.KeepsLapsed(),
         new ShardEntry.Loan(7, 3),
         new ShardEntry.Together(RANGE, 5),
         new ShardEntry.Handover(RANGE, 1, 2, 3),

@@ -28,6 +28,7 @@ final class ShardText {
       case ShardStep.Discard _ -> "discard";
       case ShardStep.AdoptDirectory _ -> "adopt_directory";
       case ShardStep.Lend _ -> "lend";
+      case ShardStep.KeepLapsed _ -> "keep_lapsed";
       case ShardStep.CopyLease _ -> "copy_lease";
       case ShardStep.EndCopies _ -> "end_copies";
     };
@@ -69,6 +70,7 @@ final class ShardText {
       case ShardStep.Discard discard -> TextRecords.range(discard.range());
       case ShardStep.AdoptDirectory(var entries) -> "entries=" + entries.size();
       case ShardStep.Lend(long shard, var leases) -> "shard=" + shard + " leases=" + leases.size();
+      case ShardStep.KeepLapsed _ -> "";
       case ShardStep.CopyLease(var lease) -> "lease=" + HexFormat.of().toHexDigits(lease.id());
       case ShardStep.EndCopies(var leases) -> "leases=" + leases.size();
     };

@@ -1,0 +1,132 @@
+package io.raftkv.domain.state;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.Arrival;
+import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.ShardStep;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** A leased key is removed with exactly one event, whenever the two groups hear of the end. */
+final class LeaseEndDuringMoveTest {
+  private static final Key KEY = Key.of("m");
+  private static final KeyRange MOVED = KeyRange.of(KEY);
+  private static final Move MOVE = new Move(1, false);
+  private static final Arrival.LeaseCopy LEASE = new Arrival.LeaseCopy(7, 60_000);
+  private static final int STEPS = 6;
+
+  /** The two groups of one move, whose first attempt fails after the release. */
+  private static final class Groups {
+    final LoggedState from = new LoggedState();
+    final LoggedState to = new LoggedState();
+
+    Groups() {
+      to.apply(new ShardStep.Discard(1, MOVED, 10));
+      for (LoggedState group : List.of(from, to)) {
+        group.apply(new ShardStep.KeepLapsed());
+        group.apply(new ShardStep.CopyLease(LEASE));
+      }
+      from.apply(new Command.Put(KEY, Value.of("up"), 0, Precondition.NONE, LEASE.id()));
+    }
+
+    void step(int number, boolean isRepeated) {
+      long attempt = isRepeated && number >= 3 ? 2 : 1;
+      switch (number) {
+        case 0 -> copy(attempt);
+        case 1 -> from.apply(new ShardStep.Release(attempt, MOVE, MOVED));
+        case 2 -> {
+          if (from.content(MOVED).isEmpty()) { // the last change before the release follows
+            copy(attempt);
+          }
+        }
+        case 3, 4 -> {
+          if (isRepeated && number == 3) {
+            to.apply(new ShardStep.Discard(attempt, MOVED, 10));
+          } else if (isRepeated) {
+            copy(attempt);
+          }
+        }
+        default -> to.apply(new ShardStep.Hold(attempt, MOVE, MOVED, revision(from)));
+      }
+      from.checkImage();
+      to.checkImage();
+    }
+
+    private void copy(long attempt) {
+      VersionedValue now = Objects.requireNonNull(from.machine.keySpace().newest(KEY));
+      Arrival.Content content =
+          now.isTombstone()
+              ? null
+              : new Arrival.Content(
+                  now.value(),
+                  now.version(),
+                  now.createRevision(),
+                  now.modRevision(),
+                  now.deadlineMillis(),
+                  now.lease());
+      to.apply(
+          new ShardStep.Adopt(
+              attempt, List.of(), List.of(new Arrival(KEY, content)), revision(from)));
+    }
+
+    List<KeyChange> removals() {
+      List<KeyChange> removals = new ArrayList<>();
+      for (LoggedState group : List.of(from, to)) {
+        LongStream.rangeClosed(1, revision(group))
+            .mapToObj(group.machine.history()::at)
+            .filter(Objects::nonNull)
+            .flatMap(changes -> changes.changes().stream())
+            .filter(change -> change.now().isTombstone())
+            .forEach(removals::add);
+      }
+      return removals;
+    }
+  }
+
+  private static long revision(LoggedState group) {
+    return group.machine.view().revision();
+  }
+
+  @Test
+  void inEveryOrder() {
+    for (int atSource = 0; atSource <= STEPS; atSource++) {
+      for (int atTarget = 0; atTarget <= STEPS; atTarget++) {
+        check(atSource, atTarget, false);
+        check(atSource, atTarget, true);
+      }
+    }
+  }
+
+  private static void check(int atSource, int atTarget, boolean isRepeated) {
+    Groups groups = new Groups();
+    for (int step = 0; step <= STEPS; step++) {
+      if (step == atSource) {
+        groups.from.apply(new ShardStep.EndCopies(List.of(LEASE)));
+      }
+      if (step == atTarget) {
+        groups.to.apply(new ShardStep.EndCopies(List.of(LEASE)));
+      }
+      if (step < STEPS) {
+        groups.step(step, isRepeated);
+      }
+    }
+    String order = "source " + atSource + ", target " + atTarget + ", repeated " + isRepeated;
+    assertEquals(List.of(), groups.to.content(KeyRange.ALL), order);
+    assertEquals(1, groups.removals().size(), order);
+    VersionedValue before = Objects.requireNonNull(groups.removals().getFirst().before());
+    assertEquals(Value.of("up"), before.value(), order);
+    if (!isRepeated) {
+      assertEquals(LEASE.id(), before.lease(), order);
+      assertEquals(1, before.modRevision(), order);
+    }
+  }
+}
