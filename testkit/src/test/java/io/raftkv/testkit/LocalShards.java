@@ -49,7 +49,7 @@ final class LocalShards implements ShardGroups, AutoCloseable {
 
   /** Creates a node that has all shards. */
   LocalShards() {
-    this("n1", new ConcurrentHashMap<>(), Neighbours.NONE);
+    this("n1", new ConcurrentHashMap<>(), Neighbours.NONE, LaggingLog.UP_TO_DATE);
   }
 
   /** Creates a node that shares only the first group with the other one, and asks it for shards. */
@@ -59,15 +59,27 @@ final class LocalShards implements ShardGroups, AutoCloseable {
 
   /** Creates such a node whose way to the other one has faults. */
   LocalShards(LocalShards other, UnaryOperator<Neighbours> faults) {
-    this("n2", other.disks, faults.apply((_, visit, _) -> other.reception.answer(visit)));
+    this(other, faults, LaggingLog.UP_TO_DATE);
   }
 
-  private LocalShards(String nodeId, Map<Long, List<CommandBatch>> disks, Neighbours neighbours) {
+  /**
+   * Creates such a node that has applied only some entries of the first group. It catches up when
+   * it reads or writes that group, and not by itself.
+   */
+  LocalShards(LocalShards other, UnaryOperator<Neighbours> faults, int entries) {
+    this("n2", other.disks, faults.apply((_, visit, _) -> other.reception.answer(visit)), entries);
+  }
+
+  private LocalShards(
+      String nodeId, Map<Long, List<CommandBatch>> disks, Neighbours neighbours, int entries) {
     this.disks = disks;
     this.distant = new DistantGroups(this, nodeId, neighbours);
     this.reception = new Reception(this, new HostedWatches(this, watching));
     this.hasShards = nodeId.equals("n1");
-    groups.put(FIRST, open(FIRST, LaggingLog.UP_TO_DATE));
+    groups.put(FIRST, open(FIRST, entries));
+    if (entries != LaggingLog.UP_TO_DATE) {
+      return;
+    }
     var _ = ticks.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.MILLISECONDS);
     long period = LeaseClock.PERIOD.toMillis();
     var _ =

@@ -14,14 +14,22 @@ import java.util.List;
  *     if there are more than this number. Other writes wait meanwhile, about 10 ms for 1,000 keys
  * @param previousBytes the greatest total size of the deleted values to return, in bytes; 0 if the
  *     caller needs none
+ * @param deletedBefore the number of keys that the request has deleted in other shards. It is
+ *     remembered for retries, and is no part of the reply
  */
-public record RangeDeletion(List<KeyRange> ranges, int atOnceKeys, long previousBytes) {
+public record RangeDeletion(
+    List<KeyRange> ranges, int atOnceKeys, long previousBytes, long deletedBefore) {
   /** Keeps its own copy of the list, and rejects negative numbers. */
   public RangeDeletion {
     ranges = List.copyOf(ranges);
-    if (atOnceKeys < 0 || previousBytes < 0) {
+    if (atOnceKeys < 0 || previousBytes < 0 || deletedBefore < 0) {
       throw new IllegalArgumentException("a limit is negative");
     }
+  }
+
+  /** Creates a request that has deleted nothing yet. */
+  public RangeDeletion(List<KeyRange> ranges, int atOnceKeys, long previousBytes) {
+    this(ranges, atOnceKeys, previousBytes, 0);
   }
 
   /** Creates a request to delete the keys of one range in steps. */
@@ -31,6 +39,6 @@ public record RangeDeletion(List<KeyRange> ranges, int atOnceKeys, long previous
 
   /** Returns the same request for other ranges. */
   public RangeDeletion withRanges(List<KeyRange> others) {
-    return new RangeDeletion(others, atOnceKeys, previousBytes);
+    return new RangeDeletion(others, atOnceKeys, previousBytes, deletedBefore);
   }
 }

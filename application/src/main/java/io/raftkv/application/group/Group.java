@@ -10,6 +10,7 @@ import io.raftkv.application.service.GroupCommit;
 import io.raftkv.application.service.LeaseClock;
 import io.raftkv.application.service.LogSnapshots;
 import io.raftkv.application.service.ReadGate;
+import io.raftkv.application.service.RecentBarrier;
 import io.raftkv.application.service.ReplicatedStore;
 import io.raftkv.application.watch.Publication;
 import io.raftkv.application.watch.WatchHub;
@@ -35,6 +36,7 @@ public final class Group {
   private final Replication replication;
   private final GroupCommit commit;
   private final ReadGate readGate;
+  private final RecentBarrier recentBarrier;
   private final ReplicatedStore store;
   private final LeaseClock leaseClock;
   private final Expiry expiry;
@@ -62,6 +64,7 @@ public final class Group {
     this.replication = replication.apply(stateMachine::view);
     commit = new GroupCommit(this.replication.log(), options.commit(), clock, System::nanoTime);
     readGate = new ReadGate(this.replication.barrier());
+    recentBarrier = new RecentBarrier(readGate, System::nanoTime);
     leaseClock =
         new LeaseClock(
             stateMachine, this.replication.leaderTerm(), commit::submit, System::nanoTime);
@@ -141,6 +144,11 @@ public final class Group {
   /** Returns the gate of linearizable reads. */
   public ReadGate readGate() {
     return readGate;
+  }
+
+  /** Returns the barrier that bounds the lag of the state. */
+  public RecentBarrier recentBarrier() {
+    return recentBarrier;
   }
 
   /** Returns the keys and values. */

@@ -94,7 +94,7 @@ final class RangeDeletions {
             atOnce ? deletion.atOnceKeys() : KEYS_PER_STEP,
             atOnce ? Long.MAX_VALUE : BYTES_PER_STEP,
             atOnce,
-            deleted);
+            deletion.deletedBefore() + deleted);
     return submit
         .apply(command)
         .thenCompose(
@@ -109,8 +109,13 @@ final class RangeDeletions {
             });
   }
 
+  /** Returns the number of keys that were deleted in this group. */
+  private long keysOf(Outcome.RangeDeleted outcome) {
+    return Math.max(0, outcome.keys() - deletion.deletedBefore());
+  }
+
   private boolean isUnfinished(Outcome.RangeDeleted outcome) {
-    deleted = outcome.keys();
+    deleted = keysOf(outcome);
     Key next = outcome.next();
     if (next == null) {
       reply.complete(
@@ -124,7 +129,7 @@ final class RangeDeletions {
 
   /** Reads the keys that a step has deleted, as they were at the revision before. */
   private CompletableFuture<?> addPrevious(Outcome.RangeDeleted outcome) {
-    long keys = outcome.keys() - deleted;
+    long keys = Math.max(0, keysOf(outcome) - deleted);
     long room = deletion.previousBytes() - previousBytes;
     if (keys == 0 || room <= 0 || !hasAllPrevious) {
       hasAllPrevious &= keys == 0;

@@ -95,10 +95,8 @@ final class Calls {
         previous.add(new KeyEntry(change.key(), before));
       }
     }
+    long keys = Math.max(0, deleted.keys() - deletion.deletedBefore());
     return new RangeDeletionReply.Done(
-        deleted.revision(),
-        deleted.keys(),
-        previous,
-        !isWanted || previous.size() == deleted.keys());
+        deleted.revision(), keys, previous, !isWanted || previous.size() == keys);
   }
 }

@@ -13,7 +13,8 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A client may repeat a write that was applied before the keys moved, and only the group of that
  * time remembers it. So all groups that had the keys lately are asked first: what a group has not
- * applied before it gave a key away, it never will.
+ * applied before it gave a key away, it never will. This node's table may lack such groups. The
+ * holder then knows of a later move than the table, and refuses the write until the table has it.
  */
 record Delivery(ShardGroups groups, Sender sender, TransactionCounts counts) {
   /** Sends the write, and waits for its keys if they move or are claimed. */
@@ -23,8 +24,9 @@ record Delivery(ShardGroups groups, Sender sender, TransactionCounts counts) {
 
   /** Sends the write once. */
   CompletableFuture<VisitReply> attempt(StoreCall.Write call) {
+    long nextAttempt = Route.nextAttempt(groups);
     if (groups.map().all().isEmpty()) {
-      return LocalPlace.first(groups).write(sender, call);
+      return LocalPlace.first(groups).write(sender, call, nextAttempt);
     }
     OrderedTxnReply.Fault fault =
         call instanceof StoreCall.RunOrdered(var transaction, _)
@@ -53,7 +55,7 @@ record Delivery(ShardGroups groups, Sender sender, TransactionCounts counts) {
             known -> {
               VisitReply answer = Calls.recalled(call, known);
               return answer == null
-                  ? Part.place(holder, groups).write(sender, call)
+                  ? Part.place(holder, groups).write(sender, call, route.nextAttempt())
                   : CompletableFuture.completedFuture(answer);
             });
   }

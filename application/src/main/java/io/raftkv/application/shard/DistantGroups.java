@@ -204,7 +204,7 @@ public final class DistantGroups {
 
     private boolean writes() {
       return question instanceof Visit.Step
-          || question instanceof Visit.Request(_, StoreCall.Write _);
+          || question instanceof Visit.Request(_, StoreCall.Write _, _);
     }
   }
 }

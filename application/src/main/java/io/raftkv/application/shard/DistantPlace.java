@@ -52,9 +52,10 @@ record DistantPlace(DistantGroups groups, Shard shard) implements Place {
   }
 
   @Override
-  public CompletableFuture<VisitReply> write(Sender sender, StoreCall.Write call) {
+  public CompletableFuture<VisitReply> write(
+      Sender sender, StoreCall.Write call, long nextAttempt) {
     return groups
-        .ask(shard, new Visit.Request(sender, call), call.id() != null)
+        .ask(shard, new Visit.Request(sender, call, nextAttempt), call.id() != null)
         .thenApply(reply -> isAnswer(reply) ? reply : call.failed(fate(reply)));
   }
 

@@ -63,19 +63,47 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
   }
 
   @Override
-  public CompletableFuture<VisitReply> write(Sender sender, StoreCall.Write call) {
+  public CompletableFuture<VisitReply> write(
+      Sender sender, StoreCall.Write call, long nextAttempt) {
     if (id == 0) {
-      return call.at(group.store().forSender(sender));
+      return propose(sender, call, nextAttempt);
     }
     boolean wasBehind = isBehind(sender);
     return new LeaseCopies(groups)
-        .lend(this, call.leases(), () -> call.at(group.store().forSender(sender)), call::failed)
+        .lend(this, call.leases(), () -> propose(sender, call, nextAttempt), call::failed)
         .thenApply(
             reply ->
                 hasLeft(reply.refusal())
                         || (wasBehind && reply.failure() instanceof WriteReply.Denied)
                     ? call.refused(Refusal.MOVED)
                     : reply);
+  }
+
+  /**
+   * Proposes the write, unless it has an id and the sender has missed a move of this group. The
+   * keys may then have left and returned, and a group that the sender has not asked may remember
+   * the write. This replica may lag a little, because {@link ShardMover} lets no keys return at
+   * once.
+   */
+  private CompletableFuture<VisitReply> propose(
+      Sender sender, StoreCall.Write call, long nextAttempt) {
+    if (call.id() == null || nextAttempt == 0) {
+      return call.at(group.store().forSender(sender));
+    }
+    if (!group.store().isOpen()) {
+      return CompletableFuture.completedFuture(call.refused(Refusal.RECOVERING));
+    }
+    return group
+        .recentBarrier()
+        .reach()
+        .thenCompose(
+            reached -> {
+              boolean isMissed = group.stateMachine().territory().attempt() >= nextAttempt;
+              Refusal why = isMissed ? Refusal.MOVED : reached.refusal();
+              return why == null
+                  ? call.at(group.store().forSender(sender))
+                  : CompletableFuture.completedFuture(call.refused(why));
+            });
   }
 
   /**
@@ -139,7 +167,10 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
     }
     return fits.getAsBoolean()
         ? new VisitReply.Claimed(
-            entries, group.stateMachine().directory().revision(), group.store().roomBytes())
+            entries,
+            group.stateMachine().directory().revision(),
+            group.store().roomBytes(),
+            group.stateMachine().territory().attempt())
         : new VisitReply.Written(new WriteReply.Applied(new Outcome.TooManyKeys()));
   }
 

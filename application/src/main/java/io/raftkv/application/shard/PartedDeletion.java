@@ -2,25 +2,39 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
+import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.visit.StoreCall;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.state.KeyEntry;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The deletion of ranges in steps, one shard after the other. */
+/**
+ * The deletion of ranges in steps, one shard after the other.
+ *
+ * <p>Only the last part carries the request's id. So a group that remembers the id proves that the
+ * whole deletion is complete, wherever the keys are by now. Each earlier part has an id of its own,
+ * by which a retry of an unfinished deletion skips it.
+ */
 final class PartedDeletion {
   private final Delivery delivery;
   private final RangeDeletion deletion;
@@ -28,6 +42,7 @@ final class PartedDeletion {
   private final List<KeyEntry> previous = new ArrayList<>();
   private List<KeyRange> left;
   private boolean hasAllPrevious = true;
+  private boolean isKnownAsUnfinished;
   private long deleted;
   private long revision;
 
@@ -64,32 +79,64 @@ final class PartedDeletion {
 
   private CompletableFuture<VisitReply> deleteNextPart() {
     ShardMap map = delivery.groups().map();
-    List<Part> parts = Part.byShard(left, map);
+    List<Part> parts = partsLeft(map);
+    if (id != null && parts.size() > 1 && !isKnownAsUnfinished) {
+      return recall(id)
+          .thenCompose(
+              known -> {
+                VisitReply reply = Calls.recalled(call(left, id), known);
+                isKnownAsUnfinished = reply == null;
+                return reply == null
+                    ? deleteNextPart()
+                    : CompletableFuture.completedFuture(noted(reply, List.of()));
+              });
+    }
+    Part part = parts.getFirst();
+    RequestId ofPart = id == null || parts.size() == 1 ? id : idOf(part, id, map);
+    return delivery
+        .attempt(call(part.ranges(), ofPart))
+        .thenApply(reply -> noted(reply, parts.subList(1, parts.size())));
+  }
+
+  /**
+   * Returns the parts that are left. A shard that is filling goes with its source, so that the same
+   * group comes last even if the split is given up.
+   */
+  private List<Part> partsLeft(ShardMap map) {
+    ToLongFunction<Part> group =
+        part -> {
+          Shard shard = part.shard();
+          return shard != null && shard.isMoving() ? shard.source() : part.group();
+        };
+    List<Long> order =
+        Part.byShard(deletion.ranges(), map).stream().map(group::applyAsLong).toList();
+    return Part.byShard(left, map).stream()
+        .sorted(Comparator.comparingInt(part -> order.indexOf(group.applyAsLong(part))))
+        .toList();
+  }
+
+  private StoreCall.DeleteRange call(List<KeyRange> ranges, @Nullable RequestId callId) {
     long room = deletion.previousBytes();
     for (KeyEntry entry : previous) {
       room -= entry.versioned().value().size();
     }
-    RangeDeletion here = new RangeDeletion(parts.getFirst().ranges(), 0, Math.max(0, room));
-    return delivery
-        .attempt(new StoreCall.DeleteRange(here, wasRegrouped(map) ? null : id))
-        .thenApply(
-            reply -> {
-              switch (((VisitReply.RangeDeleted) reply).reply()) {
-                case RangeDeletionReply.Stopped(long keys, _) -> add(keys, List.of());
-                case RangeDeletionReply.Done done -> {
-                  add(done.keys(), done.previous());
-                  revision = done.revision();
-                  left =
-                      KeyRanges.of(
-                              parts.stream()
-                                  .skip(1)
-                                  .flatMap(part -> part.ranges().stream())
-                                  .toList())
-                          .parts();
-                }
-              }
-              return reply;
-            });
+    // Only the outcome of the whole request counts the keys of earlier parts.
+    long before = id != null && id.equals(callId) ? deleted : 0;
+    return new StoreCall.DeleteRange(
+        new RangeDeletion(ranges, 0, Math.max(0, room), before), callId);
+  }
+
+  /** Notes what was deleted, and returns the reply. */
+  private VisitReply noted(VisitReply reply, List<Part> rest) {
+    switch (((VisitReply.RangeDeleted) reply).reply()) {
+      case RangeDeletionReply.Stopped(long keys, _) -> add(keys, List.of());
+      case RangeDeletionReply.Done done -> {
+        add(done.keys(), done.previous());
+        revision = done.revision();
+        left = KeyRanges.of(rest.stream().flatMap(part -> part.ranges().stream()).toList()).parts();
+      }
+    }
+    return reply;
   }
 
   private void add(long keys, List<KeyEntry> values) {
@@ -99,14 +146,65 @@ final class PartedDeletion {
   }
 
   /**
-   * Returns whether some of the keys have moved lately, and others have not. A group may then
-   * remember the request's id for other keys than it is asked about, and would leave these.
+   * Asks whether an earlier attempt has completed the deletion. No holder can refuse a stale table
+   * here, so the table catches up first.
    */
-  private boolean wasRegrouped(ShardMap map) {
-    KeyRanges all = KeyRanges.of(deletion.ranges());
-    return Stream.concat(
-            Route.recent(map, delivery.groups()).stream().map(ShardEntry.Handover::range),
-            map.live().stream().filter(Shard::isMoving).map(Shard::range))
-        .anyMatch(moved -> !all.intersect(moved).isEmpty() && !all.without(moved).isEmpty());
+  private CompletableFuture<VisitReply.Recalled> recall(RequestId request) {
+    ShardGroups groups = delivery.groups();
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached ->
+                reached.refusal() == null
+                    ? Route.of(deletion.ranges(), groups)
+                        .thenCompose(route -> recall(route, request))
+                    : refused(reached.refusal()));
+  }
+
+  private CompletableFuture<VisitReply.Recalled> recall(Route route, RequestId request) {
+    if (route.refusal() != null) {
+      return refused(route.refusal());
+    }
+    List<Long> holders = List.copyOf(route.holders().keySet());
+    Map<Long, Long> asked = new HashMap<>(route.former());
+    // If no keys have moved, only the last group counts. Older nodes give the id to all parts.
+    for (long group : asked.isEmpty() ? List.of(holders.getLast()) : holders) {
+      asked.put(group, Route.LATEST);
+    }
+    return Route.ask(asked, delivery.groups(), delivery.sender(), request);
+  }
+
+  private static CompletableFuture<VisitReply.Recalled> refused(Refusal why) {
+    return CompletableFuture.completedFuture(new VisitReply.Recalled(null, why));
+  }
+
+  /**
+   * Returns the id of a part that is not the last. It depends on the borders of the part's shard,
+   * so that a group never takes other keys for deleted. It does not depend on the request's own
+   * ranges, because each new name takes the place of a client.
+   */
+  private RequestId idOf(Part part, RequestId request, ShardMap map) {
+    Shard own = part.shard();
+    Stream<Shard> bordering =
+        own != null
+            ? Stream.of(own)
+            : deletion.ranges().stream().flatMap(range -> map.touching(range).stream()).distinct();
+    String text =
+        request.client()
+            + (own == null ? " outside " : " inside ")
+            + bordering.map(shard -> borders(shard.range())).collect(Collectors.joining(" "));
+    return new RequestId(
+        "part:" + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)),
+        request.sequence());
+  }
+
+  private static String borders(KeyRange range) {
+    return hex(range.from()) + range.fromInclusive() + "-" + hex(range.to()) + range.toInclusive();
+  }
+
+  private static String hex(@Nullable Key key) {
+    return key == null ? "" : HexFormat.of().formatHex(key.toByteArray());
   }
 }

@@ -20,8 +20,17 @@ sealed interface Place permits LocalPlace, DistantPlace {
   /** Reads keys. The reply tells which state of the users and their rights the group knew. */
   CompletableFuture<VisitReply> read(Sender sender, StoreCall.Read call);
 
-  /** Writes keys, once the group has copies of the leases that the write names. */
-  CompletableFuture<VisitReply> write(Sender sender, StoreCall.Write call);
+  /**
+   * Writes keys, once the group has copies of the leases that the write names.
+   *
+   * @param nextAttempt as in {@link Visit.Request}
+   */
+  CompletableFuture<VisitReply> write(Sender sender, StoreCall.Write call, long nextAttempt);
+
+  /** Makes a write that has no id, so that earlier moves do not matter. */
+  default CompletableFuture<VisitReply> write(Sender sender, StoreCall.Write call) {
+    return write(sender, call, 0);
+  }
 
   /** Applies a command of the store itself, which does no harm if it arrives twice. */
   CompletableFuture<WriteReply> submit(Command.Internal command);

@@ -37,8 +37,9 @@ public final class Reception {
     }
     LocalPlace place = new LocalPlace(groups, visit.shard(), group);
     return switch (visit.question()) {
-      case Visit.Request(Sender sender, StoreCall.Write call) -> place.write(sender, call);
-      case Visit.Request(Sender sender, StoreCall.Read call) -> place.read(sender, call);
+      case Visit.Request(Sender sender, StoreCall.Write call, long nextAttempt) ->
+          place.write(sender, call, nextAttempt);
+      case Visit.Request(Sender sender, StoreCall.Read call, _) -> place.read(sender, call);
       case Visit.Recall question -> place.recall(question).thenApply(reply -> reply);
       case Visit.TakeClaim question -> place.claim(question);
       case Visit.AskHolds(var keys) -> place.holds(keys).thenApply(reply -> reply);

@@ -26,14 +26,23 @@ import org.jspecify.annotations.Nullable;
  * @param holders the groups that serve its keys, with their part of them, in the order of the keys
  * @param former the groups that had some of the keys lately, with the attempt in which they gave
  *     them away
+ * @param nextAttempt the first attempt to move keys that the table did not know. If a holder has
+ *     taken part in it, former groups may be missing
  * @param refusal the reason why the groups are unknown; null if they are known
  */
-record Route(Map<Long, List<KeyRange>> holders, Map<Long, Long> former, @Nullable Refusal refusal) {
+record Route(
+    Map<Long, List<KeyRange>> holders,
+    Map<Long, Long> former,
+    long nextAttempt,
+    @Nullable Refusal refusal) {
   /** An attempt that no replica has come to, so that it has to catch up before it answers. */
-  private static final long LATEST = Long.MAX_VALUE;
+  static final long LATEST = Long.MAX_VALUE;
+
+  private static final VisitReply.Recalled UNKNOWN = new VisitReply.Recalled(null, null);
 
   /** Finds the groups. While keys move, only their source knows whether it still serves them. */
   static CompletableFuture<Route> of(List<KeyRange> ranges, ShardGroups groups) {
+    long nextAttempt = nextAttempt(groups);
     ShardMap map = groups.map();
     Map<Long, Long> former = new HashMap<>();
     for (ShardEntry.Handover move : recent(map, groups)) {
@@ -42,7 +51,8 @@ record Route(Map<Long, List<KeyRange>> holders, Map<Long, Long> former, @Nullabl
       }
     }
     CompletableFuture<Route> route =
-        CompletableFuture.completedFuture(new Route(new LinkedHashMap<>(), former, null));
+        CompletableFuture.completedFuture(
+            new Route(new LinkedHashMap<>(), former, nextAttempt, null));
     for (Part part : Part.byShard(ranges, map)) {
       Shard shard = part.shard();
       route =
@@ -55,8 +65,13 @@ record Route(Map<Long, List<KeyRange>> holders, Map<Long, Long> former, @Nullabl
     return route;
   }
 
+  /** Returns the first attempt that the table does not know. Read it before the table. */
+  static long nextAttempt(ShardGroups groups) {
+    return groups.first().stateMachine().territory().nextAttempt();
+  }
+
   /** Returns the moves since which clients may still repeat their writes. */
-  static List<ShardEntry.Handover> recent(ShardMap map, ShardGroups groups) {
+  private static List<ShardEntry.Handover> recent(ShardMap map, ShardGroups groups) {
     long since =
         groups.first().replication().clock().millis() - RequestLimits.STANDARD.idleMillis();
     return map.handovers().stream()
@@ -73,7 +88,7 @@ record Route(Map<Long, List<KeyRange>> holders, Map<Long, Long> former, @Nullabl
 
   private Route withMoving(Shard shard, Part part, VisitReply.Holds source) {
     if (source.refusal() != null) {
-      return new Route(holders, former, source.refusal());
+      return new Route(holders, former, nextAttempt, source.refusal());
     }
     if (!source.all()) {
       former.put(shard.source(), LATEST);
@@ -87,10 +102,8 @@ record Route(Map<Long, List<KeyRange>> holders, Map<Long, Long> former, @Nullabl
    */
   CompletableFuture<VisitReply.Recalled> recall(
       ShardGroups groups, Sender sender, @Nullable RequestId id) {
-    CompletableFuture<VisitReply.Recalled> known =
-        CompletableFuture.completedFuture(new VisitReply.Recalled(null, null));
     if (id == null) {
-      return known;
+      return CompletableFuture.completedFuture(UNKNOWN);
     }
     Map<Long, Long> asked = new HashMap<>(former);
     if (holders.size() == 1) {
@@ -98,6 +111,13 @@ record Route(Map<Long, List<KeyRange>> holders, Map<Long, Long> former, @Nullabl
     } else {
       holders.keySet().forEach(group -> asked.put(group, LATEST));
     }
+    return ask(asked, groups, sender, id);
+  }
+
+  /** Asks these groups, each of which has to know the attempt that is given for it. */
+  static CompletableFuture<VisitReply.Recalled> ask(
+      Map<Long, Long> asked, ShardGroups groups, Sender sender, RequestId id) {
+    CompletableFuture<VisitReply.Recalled> known = CompletableFuture.completedFuture(UNKNOWN);
     String client = Retries.clientOf(sender.authority(), id);
     for (Map.Entry<Long, Long> group : asked.entrySet()) {
       known =

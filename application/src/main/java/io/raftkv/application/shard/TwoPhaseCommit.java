@@ -147,6 +147,11 @@ final class TwoPhaseCommit {
    * earlier outcome. No other attempt of the same request can run while this one has the keys.
    */
   private CompletableFuture<VisitReply> judge() {
+    if (call.id() != null
+        && keys.keySet().stream()
+            .anyMatch(group -> claimed(group).attempt() >= route.nextAttempt())) {
+      return abort(call.refused(Refusal.MOVED)); // the route may lack a group that has the outcome
+    }
     long directory =
         keys.keySet().stream()
             .mapToLong(group -> claimed(group).directoryRevision())

@@ -26,8 +26,18 @@ public record Visit(long shard, Question question) {
           WatchVisit,
           SurveyVisit {}
 
-  /** Asks to do the call at the group, as one of its own clients. */
-  public record Request(Sender sender, StoreCall call) implements Question {}
+  /**
+   * Asks to do the call at the group, as one of its own clients.
+   *
+   * @param nextAttempt the first attempt to move keys that the sender's table does not know. A
+   *     group that has taken part in it refuses a write with an id. 0 if the sender does not tell
+   */
+  public record Request(Sender sender, StoreCall call, long nextAttempt) implements Question {
+    /** Creates a request that does not depend on the sender's table. */
+    public Request(Sender sender, StoreCall call) {
+      this(sender, call, 0);
+    }
+  }
 
   /**
    * Asks for the outcome of a client's request.

@@ -111,8 +111,9 @@ public sealed interface VisitReply
    * @param entries those of the keys that exist
    * @param directoryRevision as in {@link Found}
    * @param roomBytes the memory that the keys of the group may still take
+   * @param attempt the latest attempt to move keys to the group or from it
    */
-  record Claimed(List<KeyEntry> entries, long directoryRevision, long roomBytes)
+  record Claimed(List<KeyEntry> entries, long directoryRevision, long roomBytes, long attempt)
       implements VisitReply {
     /** Keeps its own copy of the list. */
     public Claimed {

@@ -246,8 +246,8 @@ public final class StateMachine {
     keys = new KeyWriter(() -> retention, loaded, listener, at);
     leases = new LeaseWriter(keys, hash, listener);
     directory = loaded.directory;
+    requests = loaded.requests; // before the territory, whose attempt vouches for them
     territory = loaded.territory;
-    requests = loaded.requests;
     storeId = at.storeId();
     bytes = keys.bytes() + leases.bytes();
     requestBytes = requests.bytes();

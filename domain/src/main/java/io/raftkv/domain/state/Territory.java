@@ -226,7 +226,7 @@ public final class Territory {
   }
 
   /** Returns the number of another attempt, which no move has had. */
-  long nextAttempt() {
+  public long nextAttempt() {
     return 1 + shards().stream().mapToLong(Shard::attempt).reduce(attempt, Math::max);
   }
 
