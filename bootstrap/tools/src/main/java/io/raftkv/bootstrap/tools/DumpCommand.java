@@ -7,7 +7,9 @@ import io.raftkv.adapters.storage.offline.Progress;
 import io.raftkv.adapters.storage.offline.StoredShards;
 import java.io.IOException;
 import java.io.Writer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +95,11 @@ final class DumpCommand implements Callable<Integer> {
           "--from-index must be at least 0, and --limit at least 1; see raftkv dump --help");
     }
     Path file = place.file;
+    if (file != null && Files.exists(file) && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+      // A dump opens its file several times, and each opening of a pipe waits for a new writer.
+      throw new ToolFault(
+          ToolFault.FAILED, file + " is a pipe or a device; save it to a file, and dump that");
+    }
     DataKeys keys = file == null ? key.ofFolder(dataDir()).keys() : key.ofFile(file);
     Dump.Result result;
     try (TerminalProgress progress = tools.progressBesideOutput("Dumping")) {

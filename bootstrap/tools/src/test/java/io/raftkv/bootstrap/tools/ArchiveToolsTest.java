@@ -234,6 +234,7 @@ final class ArchiveToolsTest {
         "AGE-SECRET-KEY-1...", run("restore", "--from", place, "--identity", other, "--dry-run"));
     assertRefused(
         "neither a file nor a folder", run("restore", "--from", "/dev/null", "--dry-run"));
+    assertRefused("is a pipe or a device", run("dump", "--from", "/dev/null"));
     Path links = Files.createDirectory(folder.resolve("links"));
     Files.createSymbolicLink(links.resolve(OLDER), place.resolve(OLDER));
     assertRefused("has no backup", run("restore", "--from", links, "--dry-run"));

@@ -221,6 +221,9 @@ final class Connection {
     }
     if (usesTls(servers)) {
       var _ = Tls.context(caCert, cert, key); // its messages about bad files are better
+      Tls.requireFile(CA_CERT, caCert);
+      Tls.requireFile(CERT, cert);
+      Tls.requireFile(KEY, key);
       TlsOptions options =
           caCert == null ? TlsOptions.trustingPlatform() : TlsOptions.trusting(caCert);
       builder.tls(cert == null || key == null ? options : options.clientCertificate(cert, key));

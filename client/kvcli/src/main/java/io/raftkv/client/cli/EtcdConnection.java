@@ -12,6 +12,7 @@ import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.raftkv.protocol.etcd.AuthGrpc;
 import io.raftkv.protocol.etcd.AuthenticateRequest;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.URI;
@@ -117,10 +118,12 @@ final class EtcdConnection implements AutoCloseable {
     TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
     try {
       if (caCert != null) {
-        tls.trustManager(caCert.toFile());
+        tls.trustManager(new ByteArrayInputStream(Tls.read("--etcd-ca-cert", caCert)));
       }
       if (cert != null && key != null) {
-        tls.keyManager(cert.toFile(), key.toFile());
+        tls.keyManager(
+            new ByteArrayInputStream(Tls.read("--etcd-cert", cert)),
+            new ByteArrayInputStream(Tls.read("--etcd-key", key)));
       }
     } catch (IOException e) {
       throw new CliFault(

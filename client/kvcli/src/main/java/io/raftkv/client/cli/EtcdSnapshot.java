@@ -72,7 +72,7 @@ final class EtcdSnapshot implements CopySource {
     }
     FileChannel file;
     try {
-      file = FileChannel.open(path);
+      file = SeekableInput.open(path, cli.in());
     } catch (IOException e) {
       throw new CliFault(CliFault.USAGE, path + " could not be read: " + FileFault.reason(e));
     }

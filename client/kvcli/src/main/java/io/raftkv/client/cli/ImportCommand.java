@@ -2,8 +2,10 @@ package io.raftkv.client.cli;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.CharacterCodingException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +35,11 @@ import picocli.CommandLine.Parameters;
 final class ImportCommand implements Runnable {
   private static final String FROM = "--from-etcd";
   private static final String FROM_FILE = "--from-etcd-snapshot";
+  private static final String NOTHING_WRITTEN = "; nothing was written";
 
   private final KvCli cli;
 
-  @Parameters(arity = "0..1", paramLabel = "FILE", description = "file to import")
+  @Parameters(arity = "0..1", paramLabel = "FILE", description = "file or pipe to import; - for the standard input")
   private @Nullable Path named;
 
   private Path file = Path.of("");
@@ -141,22 +144,40 @@ final class ImportCommand implements Runnable {
     if (skip < 0) {
       throw new CliFault(CliFault.USAGE, "--skip must be a number of lines, not " + skip);
     }
-    long lines = readFile(record -> {}, () -> "; nothing was written");
+    // One open file serves both readings, even if another file takes its name meanwhile.
+    try (FileChannel input = SeekableInput.open(file, cli.in())) {
+      reportFile(file, importLines(input));
+    } catch (IOException e) {
+      throw unreadable(e, NOTHING_WRITTEN);
+    }
+  }
+
+  /** Returns the number of keys that the server has acknowledged, or that a dry run has checked. */
+  private long importLines(FileChannel input) throws IOException {
+    long start = input.position();
+    long lines = readFile(input, record -> {}, () -> NOTHING_WRITTEN);
     if (skip > lines) {
       throw new CliFault(
           CliFault.USAGE, file + " has " + lines + " lines, fewer than --skip " + skip);
     }
     long wanted = lines - skip;
-    if (!dryRun) {
-      try (ServerCalls server = cli.connect();
-          TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
-        progress.setTotal(wanted);
-        Batches batches = new Batches(server, progress, lines);
-        var _ = readFile(batches::take, batches::howToContinue);
-        batches.send();
-      }
+    if (dryRun) {
+      return wanted;
     }
-    reportFile(file, wanted);
+    try (ServerCalls server = cli.connect();
+        TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
+      progress.setTotal(wanted);
+      Batches batches = new Batches(server, progress, lines);
+      long again = readFile(input.position(start), batches::take, batches::howToContinue);
+      if (again != lines) {
+        throw new CliFault(
+            CliFault.REFUSED,
+            "%s changed during the import, from %d to %d lines; %d keys were written; import it again once it is complete"
+                .formatted(file, lines, again, batches.written));
+      }
+      batches.send();
+      return batches.written;
+    }
   }
 
   private void reportFile(Path path, long keys) {
@@ -178,9 +199,11 @@ final class ImportCommand implements Runnable {
    *
    * @param consequence the end of an error message, which tells how much is written
    */
-  private long readFile(RecordConsumer lines, Supplier<String> consequence) {
+  private long readFile(FileChannel input, RecordConsumer lines, Supplier<String> consequence) {
     long number = 0;
-    try (BufferedReader reader = Files.newBufferedReader(file)) {
+    // The reader stays open, because closing it would close the input.
+    BufferedReader reader = new BufferedReader(Channels.newReader(input, StandardCharsets.UTF_8));
+    try {
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
         number++;
         KeyRecord record = KeyRecord.parse(line);
@@ -198,9 +221,13 @@ final class ImportCommand implements Runnable {
           CliFault.USAGE,
           "%s is not UTF-8 text after line %d".formatted(file, number) + consequence.get());
     } catch (IOException e) {
-      throw new CliFault(
-          CliFault.USAGE, file + " could not be read: " + FileFault.reason(e) + consequence.get());
+      throw unreadable(e, consequence.get());
     }
+  }
+
+  private CliFault unreadable(IOException why, String consequence) {
+    return new CliFault(
+        CliFault.USAGE, file + " could not be read: " + FileFault.reason(why) + consequence);
   }
 
   /** The batches of an import. */
@@ -242,10 +269,11 @@ final class ImportCommand implements Runnable {
      */
     private String howToContinue() {
       long done = skip + written;
+      String input = SeekableInput.isStream(file) ? file + " and the same input" : file.toString();
       return done == 0
-          ? "; stopped at the first lines, start again with kvcli import " + file
+          ? "; stopped at the first lines, start again with kvcli import " + input
           : "; stopped after line %d of %d, continue with kvcli import --skip %d %s"
-              .formatted(done, lines, done, file);
+              .formatted(done, lines, done, input);
     }
   }
 }

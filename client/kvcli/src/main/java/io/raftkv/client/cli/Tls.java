@@ -17,6 +17,8 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -29,6 +31,9 @@ final class Tls {
   private static final String BEGIN_KEY = "-----BEGIN PRIVATE KEY-----";
   private static final String END_KEY = "-----END PRIVATE KEY-----";
   private static final char[] NO_PASSWORD = {};
+
+  /** The content of pipes, which give it only once. Each new connection needs it again. */
+  private static final Map<Path, byte[]> PIPES = new ConcurrentHashMap<>();
 
   private Tls() {}
 
@@ -134,7 +139,29 @@ final class Tls {
         "it holds no key in PKCS #8; convert it: openssl pkcs8 -topk8 -nocrypt -in OLD -out NEW");
   }
 
-  private static byte[] read(String flag, Path file) {
+  /**
+   * Returns the content of a file or pipe.
+   *
+   * @throws CliFault if it cannot be read; the message names the flag and the file
+   */
+  static byte[] read(String flag, Path file) {
+    return Files.isRegularFile(file)
+        ? readNow(flag, file)
+        : PIPES.computeIfAbsent(file, _ -> readNow(flag, file));
+  }
+
+  /**
+   * Refuses a pipe for a client that opens the file by itself.
+   *
+   * @throws CliFault if the file is a pipe
+   */
+  static void requireFile(String flag, @Nullable Path file) {
+    if (file != null && !Files.isRegularFile(file)) {
+      throw badFile(flag, file, "--protocol grpc needs a regular file, not a pipe");
+    }
+  }
+
+  private static byte[] readNow(String flag, Path file) {
     try {
       return Files.readAllBytes(file);
     } catch (IOException e) {

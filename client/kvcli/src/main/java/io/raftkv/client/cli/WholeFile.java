@@ -45,6 +45,9 @@ final class WholeFile {
     if (Files.isDirectory(file) || file.getFileName() == null) {
       throw new CliFault(CliFault.USAGE, file + " is a folder; name a file in it");
     }
+    if (isSpecial()) {
+      throw new CliFault(CliFault.USAGE, file + " is a pipe or a device; name a regular file");
+    }
     refuseExisting();
     Path part = file.resolveSibling(file.getFileName() + ".part");
     try (FileChannel out =
@@ -79,6 +82,13 @@ final class WholeFile {
     } catch (UnsupportedOperationException e) {
       // the file system has no such permissions
     }
+  }
+
+  /** Returns whether the new file would replace a pipe or device, whose reader gets nothing. */
+  private boolean isSpecial() {
+    // /dev/stdout is a link to a regular file if the output is redirected to one.
+    return (Files.exists(file) && !Files.isRegularFile(file))
+        || (Files.isSymbolicLink(file) && file.toAbsolutePath().startsWith("/dev"));
   }
 
   private void refuseExisting() {
