@@ -50,6 +50,7 @@
           <argLine>
             ${brief.jvm} ${mocks.jvm} --add-modules jdk.httpserver --add-reads io.raftkv.adapters.backup=jdk.httpserver
           </argLine>
+          <environmentVariables><AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED></environmentVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -114,7 +114,7 @@ final class NodeEncryption {
     return enabled ? Optional.of(period) : Optional.empty();
   }
 
-  /** Follows a rotation of the master key. Blocks. */
+  /** Proves that the master key decrypts, and follows its rotation. Blocks. */
   void look() {
     try {
       folder.followMasterKey();

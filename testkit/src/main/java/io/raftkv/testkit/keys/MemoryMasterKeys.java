@@ -16,6 +16,7 @@ public final class MemoryMasterKeys implements MasterKeys {
   private final Map<String, Map<String, byte[]>> dataKeysByMasterKey = new HashMap<>();
   private int version;
   private boolean failing;
+  private int refusedUnwraps;
 
   /** Creates a source with one master key, whose name no other instance has. */
   public MemoryMasterKeys() {
@@ -31,6 +32,16 @@ public final class MemoryMasterKeys implements MasterKeys {
   /** Forgets all master keys but the current one. */
   public synchronized void forgetOldKeys() {
     dataKeysByMasterKey.keySet().removeIf(name -> !name.equals(currentName()));
+  }
+
+  /** Replaces the current master key by a new one with the same name. */
+  public synchronized void replaceCurrentKey() {
+    dataKeysByMasterKey.put(currentName(), new HashMap<>());
+  }
+
+  /** Makes this number of calls of {@link #unwrap} fail, while {@link #wrap} works. */
+  public synchronized void refuseUnwraps(int count) {
+    refusedUnwraps = count;
   }
 
   /** Makes {@link #wrap} and {@link #unwrap} fail, or work again. */
@@ -56,6 +67,10 @@ public final class MemoryMasterKeys implements MasterKeys {
   @Override
   public synchronized Optional<byte[]> unwrap(Wrapped wrapped) throws IOException {
     checkReachable();
+    if (refusedUnwraps > 0) {
+      refusedUnwraps--;
+      throw new IOException(place + " refuses to decrypt");
+    }
     Map<String, byte[]> dataKeys = dataKeysByMasterKey.get(wrapped.masterKey());
     if (dataKeys == null) {
       return Optional.empty();

@@ -2,6 +2,9 @@ package io.raftkv.adapters.keys;
 
 import io.raftkv.application.port.MasterKeys.Wrapped;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -16,6 +19,7 @@ import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.SdkBytes;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.kms.KmsClient;
@@ -25,7 +29,7 @@ import software.amazon.awssdk.services.kms.model.EncryptRequest;
 import software.amazon.awssdk.services.kms.model.EncryptResponse;
 
 /**
- * A client of AWS KMS, and the only class that uses the SDK. The given variables come first; the
+ * A client of AWS KMS, which uses the SDK. The given variables come first; the
  * SDK searches for the settings that they lack. Thread-safe.
  */
 final class KmsConnection {
@@ -42,10 +46,6 @@ final class KmsConnection {
     this.address = address;
     KmsClientBuilder builder =
         KmsClient.builder()
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder()
-                    .connectionTimeout(ServiceCall.CONNECT_TIMEOUT)
-                    .socketTimeout(READ_TIMEOUT))
             .overrideConfiguration(all -> all.retryStrategy(retry -> retry.maxAttempts(ATTEMPTS)));
     address
         .region()
@@ -53,13 +53,38 @@ final class KmsConnection {
         .or(() -> variables.get("AWS_DEFAULT_REGION"))
         .map(Region::of)
         .ifPresent(builder::region);
-    endpoint(variables).ifPresent(builder::endpointOverride);
-    credentials(variables)
-        .ifPresent(given -> builder.credentialsProvider(StaticCredentialsProvider.create(given)));
     try {
-      client = builder.build();
+      Optional<URI> endpoint = endpoint(variables);
+      endpoint.ifPresent(builder::endpointOverride);
+      Optional<AwsCredentials> credentials = credentials(variables);
+      if (credentials.isPresent()) {
+        builder.credentialsProvider(StaticCredentialsProvider.create(credentials.get()));
+      } else {
+        AwsEndpoints.checkSts();
+      }
+      client = builder.httpClient(httpClient(endpoint)).build();
     } catch (SdkException e) {
       throw failure(e);
+    }
+  }
+
+  private static SdkHttpClient httpClient(Optional<URI> endpoint) {
+    return endpoint.filter(ServiceCall::isPlain).isPresent()
+        ? UrlConnectionHttpClient.create(KmsConnection::withoutProxy)
+        : UrlConnectionHttpClient.builder()
+            .connectionTimeout(ServiceCall.CONNECT_TIMEOUT)
+            .socketTimeout(READ_TIMEOUT)
+            .build();
+  }
+
+  private static HttpURLConnection withoutProxy(URI url) {
+    try {
+      HttpURLConnection connection = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
+      connection.setConnectTimeout((int) ServiceCall.CONNECT_TIMEOUT.toMillis());
+      connection.setReadTimeout((int) READ_TIMEOUT.toMillis());
+      return connection;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -70,7 +95,7 @@ final class KmsConnection {
             : "AWS_ENDPOINT_URL";
     Optional<String> text = variables.get(name);
     if (text.isEmpty()) {
-      return Optional.empty();
+      return AwsEndpoints.kms();
     }
     try {
       URI url = new URI(text.get());

@@ -60,6 +60,11 @@ final class ServiceCall {
             || ("http".equals(url.getScheme()) && isLoopback(host)));
   }
 
+  /** Returns whether a URL lacks TLS. No proxy may get its requests, since they hold data keys. */
+  static boolean isPlain(URI url) {
+    return !"https".equals(url.getScheme());
+  }
+
   private static boolean isLoopback(String host) {
     try {
       return host.equalsIgnoreCase("localhost") || InetAddress.ofLiteral(host).isLoopbackAddress();

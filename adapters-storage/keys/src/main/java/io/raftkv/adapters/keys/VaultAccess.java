@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -58,12 +59,15 @@ final class VaultAccess {
   }
 
   /** Returns a new client, which the caller closes. It follows no redirect. */
-  HttpClient client() throws IOException {
+  HttpClient client(URI url) throws IOException {
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NEVER)
             .connectTimeout(ServiceCall.CONNECT_TIMEOUT);
+    if (ServiceCall.isPlain(url)) {
+      builder.proxy(HttpClient.Builder.NO_PROXY);
+    }
     Optional<String> authorities = variables.get("VAULT_CACERT");
     if (authorities.isPresent()) {
       builder.sslContext(trusting(authorities.get()));

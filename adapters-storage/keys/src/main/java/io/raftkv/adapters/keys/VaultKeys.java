@@ -83,7 +83,7 @@ final class VaultKeys implements MasterKeys {
             .POST(BodyPublishers.ofString(body));
     access.namespace().ifPresent(namespace -> request.header("X-Vault-Namespace", namespace));
     HttpResponse<byte[]> response;
-    HttpClient client = access.client();
+    HttpClient client = access.client(address.url(operation));
     try (client) {
       response =
           client.send(

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
 import javax.crypto.KDF;
@@ -61,9 +62,35 @@ public final class DataKey {
     return new DataKey(secret.get());
   }
 
-  /** Encrypts this key with the current master key. Blocks. */
+  /**
+   * Encrypts this key with the current master key, and proves that the source can decrypt the
+   * result. A key service may allow the one and refuse the other. Blocks.
+   */
   public MasterKeys.Wrapped wrap(MasterKeys masters) throws IOException {
-    return masters.wrap(secret.clone());
+    MasterKeys.Wrapped wrapped = masters.wrap(secret.clone());
+    verify(wrapped, masters);
+    return wrapped;
+  }
+
+  /**
+   * Proves that the source decrypts {@code wrapped} to this key. Blocks.
+   *
+   * @throws IOException if it does not; the message says why in one line
+   */
+  public void verify(MasterKeys.Wrapped wrapped, MasterKeys masters) throws IOException {
+    String name = "the master key " + wrapped.masterKey();
+    Optional<byte[]> found;
+    try {
+      found = masters.unwrap(wrapped);
+    } catch (IOException e) {
+      throw new IOException(name + " does not decrypt (" + e.getMessage() + ")", e);
+    }
+    if (found.isEmpty()) {
+      throw new IOException(name + " is not in " + masters.describe());
+    }
+    if (!MessageDigest.isEqual(secret, found.get())) {
+      throw new IOException(name + " decrypts to other bytes than it has encrypted");
+    }
   }
 
   /** Returns the number by which encrypted bytes name this key. It reveals nothing of the key. */

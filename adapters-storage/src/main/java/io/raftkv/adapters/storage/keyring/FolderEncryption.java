@@ -188,10 +188,12 @@ public final class FolderEncryption {
   }
 
   /**
-   * Wraps the data keys again if the current master key has changed. New entries and snapshots then
-   * get a new data key. Call this only while the logs are open, after {@link #started}.
+   * Proves that the master key decrypts the stored data keys, and wraps them again if it has
+   * changed. After a rotation, new entries and snapshots get a new data key. Call this only while
+   * the logs are open, after {@link #started}.
    *
-   * @throws IOException if the master key or the disk fails; the old keys stay in use
+   * @throws IOException if the master key or the disk fails, and once after another key has taken
+   *     the master key's name; the old data keys stay in use
    */
   public synchronized void followMasterKey() throws IOException {
     Keyring opened = keyring;
@@ -204,14 +206,23 @@ public final class FolderEncryption {
 
   private boolean follow(Keyring opened) throws IOException {
     String before = opened.masterKey();
-    boolean changed = opened.follow(Objects.requireNonNull(masters));
-    if (changed) {
-      LOG.info(
-          "the master key is {} now; this node's files no longer need {}",
-          opened.masterKey(),
-          before);
-    }
-    return changed;
+    return switch (opened.follow(Objects.requireNonNull(masters))) {
+      case NONE -> false;
+      case ROTATED -> {
+        LOG.info(
+            "the master key is {} now; this node's files no longer need {}",
+            opened.masterKey(),
+            before);
+        yield true;
+      }
+      // This node's files are safe again, but an operator must learn of the backups.
+      case REPLACED ->
+          throw new IOException(
+              "another key has taken the name "
+                  + before
+                  + "; this node's files use the new key now, but earlier backups and stopped"
+                  + " nodes need the former one: take a new backup");
+    };
   }
 
   private void publish(Keyring opened) {

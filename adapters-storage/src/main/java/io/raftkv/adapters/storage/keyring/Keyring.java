@@ -67,28 +67,64 @@ final class Keyring {
     return content.complete();
   }
 
+  /** The result of a check of the master key. */
+  enum MasterKeyChange {
+    /** The master key decrypts all stored data keys. */
+    NONE,
+    /** Another master key is current. It wraps all data keys now, and a new one. */
+    ROTATED,
+    /** The master key has its old name, but did not decrypt the data keys. It wraps them again. */
+    REPLACED
+  }
+
   /**
-   * Wraps all data keys again if the current master key has changed, and adds a new data key.
-   * Returns whether it did.
+   * Makes sure that the current master key decrypts all stored data keys, and wraps them again if
+   * it does not.
+   *
+   * @throws IOException if the master key cannot both encrypt and decrypt, or the disk fails
    */
-  boolean follow(MasterKeys masters) throws IOException {
+  MasterKeyChange follow(MasterKeys masters) throws IOException {
     DataKey next = DataKey.random();
     MasterKeys.Wrapped wrapped = next.wrap(masters);
-    if (content.keys().stream().allMatch(key -> key.masterKey().equals(wrapped.masterKey()))) {
-      if (isInDoubt) {
-        repair();
+    if (!content.keys().stream().allMatch(key -> key.masterKey().equals(wrapped.masterKey()))) {
+      List<DataKey> all = new ArrayList<>(keys);
+      List<MasterKeys.Wrapped> rewrapped = wrapAll(masters);
+      all.add(next);
+      rewrapped.add(wrapped);
+      store(all, new KeyringFiles.Content(rewrapped, false));
+      return MasterKeyChange.ROTATED;
+    }
+    if (!decryptsAll(masters)) {
+      List<MasterKeys.Wrapped> rewrapped = wrapAll(masters);
+      // The first failure may have been a lost connection, but the source has just worked.
+      if (!decryptsAll(masters)) {
+        store(keys, new KeyringFiles.Content(rewrapped, content.complete()));
+        return MasterKeyChange.REPLACED;
       }
+    }
+    if (isInDoubt) {
+      repair();
+    }
+    return MasterKeyChange.NONE;
+  }
+
+  private boolean decryptsAll(MasterKeys masters) {
+    try {
+      for (int i = 0; i < keys.size(); i++) {
+        keys.get(i).verify(content.keys().get(i), masters);
+      }
+      return true;
+    } catch (IOException refused) {
       return false;
     }
-    List<DataKey> all = new ArrayList<>(keys);
-    List<MasterKeys.Wrapped> rewrapped = new ArrayList<>();
+  }
+
+  private List<MasterKeys.Wrapped> wrapAll(MasterKeys masters) throws IOException {
+    List<MasterKeys.Wrapped> wrapped = new ArrayList<>();
     for (DataKey key : keys) {
-      rewrapped.add(key.wrap(masters));
+      wrapped.add(key.wrap(masters));
     }
-    all.add(next);
-    rewrapped.add(wrapped);
-    store(all, new KeyringFiles.Content(rewrapped, false));
-    return true;
+    return wrapped;
   }
 
   /** Writes both files again as they should be. */

@@ -20,6 +20,7 @@ import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.testkit.keys.MemoryMasterKeys;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -209,6 +210,34 @@ final class FolderEncryptionTest {
     disk.capacity(Long.MAX_VALUE);
     running.followMasterKey();
     assertFalse(running.keys().isCurrent(before));
+  }
+
+  @Test
+  void aKeyThatOnlyEncryptsIsNeverReliedOn() throws IOException {
+    masters.refuseUnwraps(1);
+    assertTrue(refusal(masters, true).endsWith(" refuses to decrypt)"));
+    FolderEncryption running = started(masters, true);
+    Map<String, ByteBuffer> before = files();
+    masters.refuseUnwraps(Integer.MAX_VALUE);
+    assertThrows(IOException.class, running::followMasterKey);
+    masters.rotate();
+    assertThrows(IOException.class, running::followMasterKey);
+    assertEquals(before, files());
+    assertThrows(
+        IOException.class, () -> running.keys().encryptBackup(OutputStream.nullOutputStream()));
+  }
+
+  @Test
+  void aKeyThatIsReplacedUnderItsNameIsReportedAndWrapsAllDataKeysAgain() throws IOException {
+    FolderEncryption running = started(masters, true);
+    masters.rotate();
+    running.followMasterKey();
+    masters.replaceCurrentKey();
+    String report = assertThrows(IOException.class, running::followMasterKey).toString();
+    assertTrue(report.contains("another key has taken the name " + masters.currentName()), report);
+    running.followMasterKey();
+    assertEquals(2, dataKeys());
+    var _ = started(masters, true);
   }
 
   /** A change of the encryption. */

@@ -38,7 +38,7 @@ public final class EncryptionSettings {
           "encryption.check_every",
           SettingType.POSITIVE_DURATION,
           "1m0s",
-          "how often a key service is asked whether its master key was rotated");
+          "how often a key service is asked whether its master key decrypts, or was rotated");
 
   private EncryptionSettings() {}
 

@@ -52,9 +52,8 @@ final class EncryptionCheck implements Check {
   }
 
   private static Finding enabled(MasterKeys masters, FolderEncryption.@Nullable Status folder)
-      throws IOException, UnreadableBytesException {
+      throws IOException {
     MasterKeys.Wrapped probe = DataKey.random().wrap(masters);
-    var _ = DataKey.unwrap(probe, masters, "a test");
     String works = "the master key " + probe.masterKey() + " works";
     if (folder == null) {
       return Finding.ok(SUBJECT, works + "; the next start encrypts the data folder");
