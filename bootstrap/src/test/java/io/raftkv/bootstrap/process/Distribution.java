@@ -47,7 +47,8 @@ public final class Distribution {
 
   /** Returns the command of kvcli without its arguments. */
   static List<String> kvcli() {
-    List<String> flags = List.of("--enable-native-access=io.grpc.netty.shaded");
+    List<String> flags =
+        List.of("--enable-native-access=io.grpc.netty.shaded,io.raftkv.client.cli");
     return command(flags, "kvcli.aot", "io.raftkv.client.cli/io.raftkv.client.cli.KvCli");
   }
 

@@ -29,8 +29,8 @@ import software.amazon.awssdk.services.kms.model.EncryptRequest;
 import software.amazon.awssdk.services.kms.model.EncryptResponse;
 
 /**
- * A client of AWS KMS, which uses the SDK. The given variables come first; the
- * SDK searches for the settings that they lack. Thread-safe.
+ * A client of AWS KMS, which uses the SDK. The given variables come first; the SDK searches for the
+ * settings that they lack. Thread-safe.
  */
 final class KmsConnection {
   /** The encryption context. Stored data keys and key policies depend on it: it never changes. */

@@ -127,7 +127,8 @@ final class ArchiveOptions {
     }
     if (Files.exists(path) && !Files.isRegularFile(path)) {
       // Reading a pipe could block, and a device might never end.
-      throw new ToolFault(ToolFault.FAILED, from + " is neither a file nor a folder; to read a pipe, use --from -");
+      throw new ToolFault(
+          ToolFault.FAILED, from + " is neither a file nor a folder; to read a pipe, use --from -");
     }
     return readable(from, Files.newInputStream(path), Files.size(path), Optional.of(path));
   }

@@ -95,7 +95,9 @@ final class DumpCommand implements Callable<Integer> {
           "--from-index must be at least 0, and --limit at least 1; see raftkv dump --help");
     }
     Path file = place.file;
-    if (file != null && Files.exists(file) && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
+    if (file != null
+        && Files.exists(file)
+        && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
       // A dump opens its file several times, and each opening of a pipe waits for a new writer.
       throw new ToolFault(
           ToolFault.FAILED, file + " is a pipe or a device; save it to a file, and dump that");

@@ -113,7 +113,11 @@ final class ChangeCommand {
       }
       return code == 0 ? null : "the command ended with exit code " + code;
     } finally {
-      process.destroy(); // has an effect only after Ctrl-C
+      if (process.isAlive()) { // only after Ctrl-C
+        List<ProcessHandle> started = process.descendants().toList();
+        process.destroy();
+        started.forEach(ProcessHandle::destroy);
+      }
     }
   }
 

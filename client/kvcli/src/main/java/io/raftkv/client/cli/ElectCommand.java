@@ -46,8 +46,13 @@ final class ElectCommand implements Callable<Integer> {
   @Option(
       names = "--grace",
       description =
-          "time that the command has to end itself if it leads no more; default ${DEFAULT-VALUE}")
+          "time that the command has to end itself after a signal or a lost leadership; default ${DEFAULT-VALUE}")
   private String grace = "10s";
+
+  @Option(
+      names = "--leave-running",
+      description = "do not wait for processes that the command leaves behind, such as a daemon")
+  private boolean leavesRunning;
 
   @Option(names = "--observe", description = "only print the leaders, from now on")
   private boolean observe;
@@ -62,7 +67,8 @@ final class ElectCommand implements Callable<Integer> {
     if (observe && !command.isEmpty()) {
       throw new CliFault(CliFault.USAGE, "--observe takes no COMMAND");
     }
-    GuardedProcess process = new GuardedProcess(cli, LockCommand.duration("--grace", grace));
+    GuardedProcess process =
+        new GuardedProcess(cli, LockCommand.duration("--grace", grace), leavesRunning);
     try (StopSignals signals = StopSignals.catching()) {
       if (observe) {
         return signals.interrupting(() -> observe(signals));

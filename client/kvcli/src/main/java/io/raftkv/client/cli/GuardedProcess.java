@@ -3,23 +3,29 @@ package io.raftkv.client.cli;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/** A command that runs while a lock is held. */
+/** A command that runs while a lock is held, with all processes that it starts. */
 final class GuardedProcess {
   private static final int NOT_FOUND = 127;
+  private static final Duration SHORT_POLL = Duration.ofMillis(50);
+  private static final Duration LONG_POLL = Duration.ofMillis(500);
+  private static final int POLLS_BEFORE_HINT = 20;
 
   private final KvCli cli;
   private final Duration grace;
+  private final boolean leavesRunning;
 
   /**
    * Creates a runner.
    *
    * @param grace the time between the request to end and the forced end of a command
+   * @param leavesRunning whether processes may run on after a command that has ended by itself
    */
-  GuardedProcess(KvCli cli, Duration grace) {
+  GuardedProcess(KvCli cli, Duration grace, boolean leavesRunning) {
     this.cli = cli;
     this.grace = grace;
+    this.leavesRunning = leavesRunning;
   }
 
   /**
@@ -29,10 +35,10 @@ final class GuardedProcess {
    */
   record Ended(int exitCode, boolean isLockLost) {}
 
-  /** The exit code of a process. */
-  private record Exit(Process process, int code) {}
-
-  /** Runs the command until it ends, the lock is lost, or a signal ends it. */
+  /**
+   * Runs the command, and returns when all its processes have ended. A signal or the loss of the
+   * lock ends them.
+   */
   Ended run(
       List<String> command,
       String name,
@@ -45,46 +51,80 @@ final class GuardedProcess {
     builder.environment().put("RAFTKV_LOCK_TOKEN", Long.toString(holding.token()));
     builder.environment().put("RAFTKV_LOCK_LEASE", contention.leaseId());
     cli.out().flush();
-    Process process;
-    try {
-      process = builder.start();
+    try (ProcessTree tree = ProcessTree.start(builder)) {
+      contention.guard(holding);
+      var _ = contention.lost().thenAccept(signals::add);
+      var _ = tree.command().onExit().thenAccept(signals::add); // only ends the wait for an event
+      return new Run(tree, name, contention).await(signals);
     } catch (IOException e) {
       cli.hint("The command could not be started: " + e.getMessage());
       return new Ended(NOT_FOUND, false);
     }
-    contention.guard(holding);
-    var _ = contention.lost().thenAccept(signals::add);
-    var _ = process.onExit().thenAccept(it -> signals.add(new Exit(it, it.exitValue())));
-    while (true) {
-      switch (signals.take()) {
-        case Exit(Process ended, int code) when ended.equals(process) -> {
-          return new Ended(code, false);
-        }
-        case Contention.Lost(Contention loser, String why) when loser.equals(contention) -> {
-          cli.hint("The lock " + name + " is lost: " + why + "; its command is ended");
-          end(process);
-          return new Ended(process.exitValue(), true);
-        }
-        case StopSignals.Signal signal -> {
-          // Ctrl-C reaches the command by itself, as the terminal sends it to both.
-          if (!signal.name().equals("INT") || !cli.isTerminal()) {
-            process.destroy();
-          }
-        }
-        default -> {} // of an earlier leadership
-      }
-    }
   }
 
-  private void end(Process process) {
-    process.destroy();
-    try {
-      if (!process.waitFor(grace.toMillis(), TimeUnit.MILLISECONDS)) {
-        process.destroyForcibly().waitFor();
+  /** One run of a command. */
+  private final class Run {
+    private final ProcessTree tree;
+    private final String name;
+    private final Contention contention;
+    private @Nullable Long terminatedAtNanos;
+    private boolean isLockLost;
+    private boolean hasCtrlC;
+    private int pollsAfterExit;
+
+    Run(ProcessTree tree, String name, Contention contention) {
+      this.tree = tree;
+      this.name = name;
+      this.contention = contention;
+    }
+
+    Ended await(StopSignals signals) {
+      while (tree.isAlive()) {
+        boolean hasExited = !tree.command().isAlive();
+        if (hasExited && hasCtrlC) {
+          terminate(); // a script's background processes ignore Ctrl-C
+        }
+        Long terminatedAt = terminatedAtNanos;
+        if (terminatedAt != null) {
+          if (Duration.ofNanos(System.nanoTime() - terminatedAt).compareTo(grace) >= 0) {
+            tree.kill();
+          }
+        } else if (hasExited && leavesRunning) {
+          break;
+        } else if (hasExited && ++pollsAfterExit == POLLS_BEFORE_HINT) {
+          cli.hint(
+              "The command has ended, but the lock %s stays until its processes %s have ended; see --leave-running"
+                  .formatted(name, tree.ids()));
+        }
+        boolean endsSoon =
+            terminatedAt != null || (hasExited && pollsAfterExit < POLLS_BEFORE_HINT);
+        handle(signals.poll(endsSoon ? SHORT_POLL : LONG_POLL));
       }
-    } catch (InterruptedException interrupted) {
-      process.destroyForcibly();
-      Thread.currentThread().interrupt();
+      return new Ended(tree.command().exitValue(), isLockLost);
+    }
+
+    private void handle(@Nullable Object event) {
+      if (event instanceof Contention.Lost(Contention loser, String why)
+          && loser.equals(contention)) {
+        cli.hint("The lock " + name + " is lost: " + why + "; its command is ended");
+        isLockLost = true;
+        terminate();
+      } else if (event instanceof StopSignals.Signal signal) {
+        // The terminal sends Ctrl-C to the command as well, which may handle it and go on.
+        if (signal.name().equals("INT") && cli.isTerminal()) {
+          hasCtrlC = true;
+        } else {
+          terminate();
+        }
+      }
+    }
+
+    /** Asks the processes to end. Only once, so that those that clean up are not disturbed. */
+    private void terminate() {
+      if (terminatedAtNanos == null) {
+        terminatedAtNanos = System.nanoTime();
+        tree.terminate();
+      }
     }
   }
 }

@@ -39,7 +39,10 @@ final class ImportCommand implements Runnable {
 
   private final KvCli cli;
 
-  @Parameters(arity = "0..1", paramLabel = "FILE", description = "file or pipe to import; - for the standard input")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "file or pipe to import; - for the standard input")
   private @Nullable Path named;
 
   private Path file = Path.of("");

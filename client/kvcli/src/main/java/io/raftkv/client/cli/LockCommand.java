@@ -40,8 +40,13 @@ final class LockCommand implements Callable<Integer> {
   @Option(
       names = "--grace",
       description =
-          "time that the command has to end itself if the lock is lost; default ${DEFAULT-VALUE}")
+          "time that the command has to end itself after a signal or a lost lock; default ${DEFAULT-VALUE}")
   private String grace = "10s";
+
+  @Option(
+      names = "--leave-running",
+      description = "do not wait for processes that the command leaves behind, such as a daemon")
+  private boolean leavesRunning;
 
   @Option(names = "--value", description = "text that others see beside the lock")
   private String value = "";
@@ -54,7 +59,7 @@ final class LockCommand implements Callable<Integer> {
   public Integer call() {
     TimeToLive.check("--ttl", ttl, false);
     Duration patience = wait == null ? null : duration("--wait", wait);
-    GuardedProcess process = new GuardedProcess(cli, duration("--grace", grace));
+    GuardedProcess process = new GuardedProcess(cli, duration("--grace", grace), leavesRunning);
     try (StopSignals signals = StopSignals.catching();
         Contention contention = Contention.begin(cli, name, ttl)) {
       Contention.Holding holding = contention.acquire(value, patience, signals);
