@@ -56,7 +56,7 @@ final class ShardLocksTest extends ShardsTestCase {
     var _ = split(range("m", "o"));
     assertFalse(waiting.isDone() || observing.isDone());
 
-    assertTrue(done(locks.release(NAME, holder.lease())));
+    assertTrue(done(locks.release(NAME, holder.lease(), holder.token())));
     Locks.Contender next = done(waiting).contender();
     assertTrue(next.token() > holder.token());
     assertEquals(next, done(observing).first());
@@ -70,7 +70,8 @@ final class ShardLocksTest extends ShardsTestCase {
 
     assertEquals(LockReply.divided(), acquire(locks, NAME).join());
     assertEquals(LockReply.divided(), acquire(rooted, Key.of("job")).join());
-    assertEquals(LockReply.divided(), locks.proclaim(NAME, 1, Value.of("v")).join());
+    assertEquals(
+        LockReply.divided(), locks.proclaim(NAME, 1, Locks.ANY_TOKEN, Value.of("v")).join());
     assertTrue(done(acquire(rooted, Key.of("other"))).contender().token() > 0);
   }
 }

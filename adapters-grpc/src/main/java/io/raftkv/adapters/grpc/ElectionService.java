@@ -45,6 +45,7 @@ final class ElectionService extends LeaderElectionGrpc.LeaderElectionImplBase {
                     .proclaim(
                         messages.name(request.getName()),
                         LockMessages.lease(request.getLease()),
+                        Locks.ANY_TOKEN,
                         LockMessages.value(request.getValue())),
                 reply ->
                     ProclaimResponse.newBuilder()
@@ -83,7 +84,9 @@ final class ElectionService extends LeaderElectionGrpc.LeaderElectionImplBase {
                 messages
                     .locks()
                     .release(
-                        messages.name(request.getName()), LockMessages.lease(request.getLease())),
+                        messages.name(request.getName()),
+                        LockMessages.lease(request.getLease()),
+                        Locks.ANY_TOKEN),
                 reply ->
                     ResignResponse.newBuilder().setResigned(LockMessages.done(reply)).build()));
   }

@@ -41,7 +41,9 @@ final class LockService extends LockGrpc.LockImplBase {
                 messages
                     .locks()
                     .release(
-                        messages.name(request.getName()), LockMessages.lease(request.getLease())),
+                        messages.name(request.getName()),
+                        LockMessages.lease(request.getLease()),
+                        Locks.ANY_TOKEN),
                 reply ->
                     UnlockResponse.newBuilder().setReleased(LockMessages.done(reply)).build()));
   }

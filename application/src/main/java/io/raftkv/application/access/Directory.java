@@ -147,7 +147,8 @@ public final class Directory {
    * the change.
    *
    * @param result returns the value of the reply from the changed directory; null if the object of
-   *     the change is gone by then
+   *     the change is not there. If the object is deleted before the reply, the value is the last
+   *     one that this node has seen
    */
   <T> CompletableFuture<AccountReply<T>> change(
       Caller caller,
@@ -162,13 +163,14 @@ public final class Directory {
       return CompletableFuture.completedFuture(new AccountReply.Denied<>(why));
     }
     Command command = new Command.ChangeAccess(change);
+    T before = result.apply(now());
     return groupCommit
         .submit(
             caller instanceof Caller.Known known
                 ? new Command.SentBy(known.authority(), command)
                 : command,
             caller.origin().trace())
-        .thenCompose(reply -> changed(caller, action, object, reply, result));
+        .thenCompose(reply -> changed(caller, action, object, reply, result, before));
   }
 
   private <T> CompletableFuture<AccountReply<T>> changed(
@@ -176,11 +178,13 @@ public final class Directory {
       String action,
       String object,
       WriteReply reply,
-      Function<AccessDirectory, @Nullable T> result) {
+      Function<AccessDirectory, @Nullable T> result,
+      @Nullable T before) {
     return switch (reply) {
       case WriteReply.Applied(Outcome.AccessChanged _) -> {
         audit.allowed(caller, action, object);
-        yield replyOnceApplied(result);
+        T seen = result.apply(now());
+        yield replyOnceApplied(result, seen == null ? before : seen);
       }
       case WriteReply.Applied(Outcome.AccessRefused(AccessRefusal why)) -> {
         audit.failed(caller, action, object, why);
@@ -204,7 +208,7 @@ public final class Directory {
    * already. Callers expect their next request to see it, and a revoked right to have ended.
    */
   private <T> CompletableFuture<AccountReply<T>> replyOnceApplied(
-      Function<AccessDirectory, @Nullable T> result) {
+      Function<AccessDirectory, @Nullable T> result, @Nullable T lastSeen) {
     return readGate
         .whenReadable(ReadConsistency.LINEARIZABLE)
         .thenCompose(
@@ -216,9 +220,11 @@ public final class Directory {
                 return new AccountReply.Unknown<>(
                     "it was done, but this node or a shard has not applied it yet");
               }
-              T value = result.apply(now());
+              T current = result.apply(now());
+              T value = current == null ? lastSeen : current;
+              // The change was made, so the reply must not be a refusal.
               return value == null
-                  ? new AccountReply.Refused<>(AccessRefusal.NO_SUCH_USER)
+                  ? new AccountReply.Unknown<>("it was done, but its object has been deleted since")
                   : new AccountReply.Done<>(value);
             });
   }

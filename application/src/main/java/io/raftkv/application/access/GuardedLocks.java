@@ -75,8 +75,8 @@ final class GuardedLocks implements Locks {
   }
 
   @Override
-  public CompletableFuture<LockReply<Boolean>> release(Key name, long lease) {
-    return locks.release(name, lease); // concerns one key, which the store judges
+  public CompletableFuture<LockReply<Boolean>> release(Key name, long lease, long token) {
+    return locks.release(name, lease, token); // concerns one key, which the store judges
   }
 
   @Override
@@ -93,10 +93,11 @@ final class GuardedLocks implements Locks {
   }
 
   @Override
-  public CompletableFuture<LockReply<Contender>> proclaim(Key name, long lease, Value value) {
+  public CompletableFuture<LockReply<Contender>> proclaim(
+      Key name, long lease, long token, Value value) {
     Denial why = denial(caller, Action.WRITE_KEYS, name);
     return why == null
-        ? locks.proclaim(name, lease, value)
+        ? locks.proclaim(name, lease, token, value)
         : CompletableFuture.completedFuture(denied(why));
   }
 

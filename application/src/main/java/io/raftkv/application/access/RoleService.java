@@ -108,7 +108,7 @@ public final class RoleService implements Roles {
         name,
         name,
         valid -> new AccessChange.AddRole(new NamedRole(valid, permissions)),
-        now -> now.role(name));
+        _ -> new NamedRole(name, permissions));
   }
 
   @Override

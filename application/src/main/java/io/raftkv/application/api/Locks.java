@@ -21,6 +21,9 @@ public interface Locks {
   /** The wait of a caller who waits until the request is cancelled. */
   Duration UNLIMITED = Duration.ofNanos(Long.MAX_VALUE);
 
+  /** The token of a caller who means whichever contender has the lease now. */
+  long ANY_TOKEN = 0;
+
   /**
    * Joins the queue and waits until the contender is first. A later request with the same lease
    * continues the wait of an earlier one, also at another node.
@@ -36,9 +39,11 @@ public interface Locks {
   /**
    * Removes the contender with this lease. The lease stays.
    *
+   * @param token the contender's token, or {@link #ANY_TOKEN}. A lease can contend several times,
+   *     and only the token keeps a late request from removing a later contender
    * @return whether there was such a contender
    */
-  CompletableFuture<LockReply<Boolean>> release(Key name, long lease);
+  CompletableFuture<LockReply<Boolean>> release(Key name, long lease, long token);
 
   /** Returns the queue. */
   CompletableFuture<LockReply<Queue>> show(Key name);
@@ -52,8 +57,12 @@ public interface Locks {
    */
   Pending<Queue> awaitChange(Key name, long seen, Duration wait);
 
-  /** Changes the value of the first contender, which must have this lease. */
-  CompletableFuture<LockReply<Contender>> proclaim(Key name, long lease, Value value);
+  /**
+   * Changes the value of the first contender, which must have this lease.
+   *
+   * @param token the token that the contender must have, or {@link #ANY_TOKEN}
+   */
+  CompletableFuture<LockReply<Contender>> proclaim(Key name, long lease, long token, Value value);
 
   /**
    * A request for a lock.

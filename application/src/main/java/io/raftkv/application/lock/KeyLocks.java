@@ -55,12 +55,16 @@ public final class KeyLocks implements Locks {
   }
 
   /**
-   * Reads the key first, and removes only the contender that it found. A removal whose outcome is
-   * unknown may come late, and must not remove a later contender with the same lease.
+   * Removes only the contender with the token; without one, the contender that a read finds. A
+   * removal whose outcome is unknown may come late, and must not remove a later contender with the
+   * same lease.
    */
   @Override
-  public CompletableFuture<LockReply<Boolean>> release(Key name, long lease) {
+  public CompletableFuture<LockReply<Boolean>> release(Key name, long lease, long token) {
     Key key = QueueReader.key(name, lease);
+    if (token != ANY_TOKEN) {
+      return remove(key, token);
+    }
     return store
         .get(key, ReadConsistency.LINEARIZABLE)
         .thenCompose(
@@ -128,14 +132,17 @@ public final class KeyLocks implements Locks {
   }
 
   @Override
-  public CompletableFuture<LockReply<Contender>> proclaim(Key name, long lease, Value value) {
+  public CompletableFuture<LockReply<Contender>> proclaim(
+      Key name, long lease, long token, Value value) {
     return show(name)
         .thenCompose(
             reply ->
                 switch (reply) {
                   case LockReply.Done<Queue>(Queue queue) -> {
                     Contender first = queue.first();
-                    yield first == null || first.lease() != lease
+                    yield first == null
+                            || first.lease() != lease
+                            || (token != ANY_TOKEN && first.token() != token)
                         ? CompletableFuture.completedFuture(new LockReply.Lost<>())
                         : proclaim(first, value);
                   }

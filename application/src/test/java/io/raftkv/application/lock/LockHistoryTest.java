@@ -155,7 +155,7 @@ final class LockHistoryTest {
     private void release() {
       forget();
       requests.clear();
-      var _ = world.locks.release(NAME, lease);
+      var _ = world.locks.release(NAME, lease, Locks.ANY_TOKEN);
     }
 
     void endLease() {

@@ -175,7 +175,8 @@ public final class AllRoutes {
                 Rule.WRITE_KEYS,
                 "release a lock, or stop waiting for it",
                 LockRoutes::release,
-                "lease"));
+                "lease",
+                "token"));
   }
 
   private static void addNode(

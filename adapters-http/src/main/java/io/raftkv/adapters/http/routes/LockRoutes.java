@@ -27,7 +27,8 @@ final class LockRoutes {
 
   private static final Set<String> ACQUIRE_FIELDS =
       Set.of("ttl", "lease", "wait", "keep_place", "value", "value_base64");
-  private static final Set<String> PROCLAIM_FIELDS = Set.of("lease", "value", "value_base64");
+  private static final Set<String> PROCLAIM_FIELDS =
+      Set.of("lease", "token", "value", "value_base64");
 
   /** The most waiters in a response. */
   private static final int WAITERS_MAX = 1_000;
@@ -98,15 +99,27 @@ final class LockRoutes {
 
   static void release(Call call) {
     AccountAnswers.refuseConditions(call);
+    String token = call.query().get("token");
+    if (token != null && !token.matches("[1-9][0-9]{0,17}")) {
+      throw badToken();
+    }
     call.await(
         call.admission()
             .locks()
-            .release(Requests.key(call), LeaseId.parse(call.query().text("lease"))),
+            .release(
+                Requests.key(call),
+                LeaseId.parse(call.query().text("lease")),
+                token == null ? Locks.ANY_TOKEN : Long.parseLong(token)),
         reply ->
             answer(
                 call,
                 reply,
                 existed -> call.json(200, json -> json.writeBooleanField("released", existed))));
+  }
+
+  private static RequestFault badToken() {
+    return RequestFault.badRequest(
+        "invalid_request", "token is the positive number in the answer that acquired the lock");
   }
 
   static void proclaim(Call call) {
@@ -117,9 +130,13 @@ final class LockRoutes {
         body -> {
           Requests.refuseUnknown(body, PROCLAIM_FIELDS);
           long lease = LeaseId.parse(String.valueOf(Requests.text(body, "lease")));
+          long token = body.has("token") ? Requests.number(body, "token") : Locks.ANY_TOKEN;
+          if (body.has("token") && token == Locks.ANY_TOKEN) {
+            throw badToken();
+          }
           Value value = Requests.value(body, "value", "value_base64");
           call.await(
-              call.admission().locks().proclaim(name, lease, value),
+              call.admission().locks().proclaim(name, lease, token, value),
               reply -> answer(call, reply, holder -> call.json(200, json -> write(json, holder))));
         });
   }

@@ -68,6 +68,22 @@ final class LockRoutesTest extends HttpTestCase {
   }
 
   @Test
+  void theTokenOfAnEarlierHoldChangesNothing() throws IOException {
+    JsonNode first = acquire("{\"ttl\":\"30s\"}");
+    String lease = first.path("lease").asText();
+    String release = "/locks/jobs%2Fnightly?lease=" + lease + "&token=";
+    String proclaim = "{\"lease\":\"" + lease + "\",\"value\":\"x\",\"token\":";
+    assertTrue(json(delete(release + first.path("token"))).path("released").asBoolean());
+    JsonNode second = acquire("{\"lease\":\"" + lease + "\"}");
+    assertFalse(json(delete(release + first.path("token"))).path("released").asBoolean());
+    assertError(
+        409, "lock_lost", put("/locks/jobs%2Fnightly", proclaim + first.path("token") + "}"));
+    assertEquals(200, put("/locks/jobs%2Fnightly", proclaim + second.path("token") + "}").status());
+    assertError(400, "invalid_request", delete(release + "0"));
+    assertError(400, "invalid_request", put("/locks/jobs%2Fnightly", proclaim + "0}"));
+  }
+
+  @Test
   void aWaiterGetsTheLockWhenTheHolderLeaves() throws Exception {
     String lease = acquire("{\"ttl\":\"30s\"}").path("lease").asText();
     try (RawHttp second = server.connect()) {

@@ -22,11 +22,14 @@ import io.raftkv.protocol.etcd.RangeResponse;
 import io.raftkv.protocol.etcd.ResignRequest;
 import io.raftkv.protocol.etcd.ResignResponse;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Elections. The leader is the first in the queue of a name, as with locks. */
 final class ElectionService extends ElectionGrpc.ElectionImplBase {
   private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
   private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");
+  private static final Status NO_LEADER_KEY =
+      Status.UNKNOWN.withDescription("\"leader\" field must be provided");
 
   private final Heads heads;
   private final RangeReads reads;
@@ -68,42 +71,61 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
 
   @Override
   public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> client) {
-    LeaderKey leader = request.getLeader();
     Answer.of(
         client,
-        caller ->
-            caller
-                .locks()
-                .proclaim(
-                    Messages.key(leader.getName()),
-                    leader.getLease(),
-                    Messages.value(request.getValue()))
-                .thenApply(
-                    reply -> {
-                      Locks.Contender now = LockService.done(reply, NOT_LEADER);
-                      return ProclaimResponse.newBuilder()
-                          .setHeader(
-                              heads.of(caller, Heads.queue(leader.getName())).at(now.revision()))
-                          .build();
-                    }));
+        caller -> {
+          ElectionTerm term = term(request.hasLeader(), request.getLeader());
+          if (term == null) {
+            throw new EtcdFault(NOT_LEADER);
+          }
+          return caller
+              .locks()
+              .proclaim(
+                  Messages.key(term.name()),
+                  term.lease(),
+                  term.token(),
+                  Messages.value(request.getValue()))
+              .thenApply(
+                  reply -> {
+                    Locks.Contender now = LockService.done(reply, NOT_LEADER);
+                    return ProclaimResponse.newBuilder()
+                        .setHeader(heads.of(caller, Heads.queue(term.name())).at(now.revision()))
+                        .build();
+                  });
+        });
   }
 
+  private static @Nullable ElectionTerm term(boolean isGiven, LeaderKey leader) {
+    if (!isGiven) {
+      throw new EtcdFault(NO_LEADER_KEY);
+    }
+    return ElectionTerm.of(leader);
+  }
+
+  /** Ends the term. As in etcd, the request also succeeds if the term is over already. */
   @Override
   public void resign(ResignRequest request, StreamObserver<ResignResponse> client) {
-    LeaderKey leader = request.getLeader();
     Answer.of(
         client,
-        heads.atLock(
-            leader.getName(),
-            caller ->
-                caller
-                    .locks()
-                    .release(Messages.key(leader.getName()), leader.getLease())
-                    .thenApply(
-                        reply -> {
-                          var _ = LockService.done(reply, NOT_LEADER);
-                          return ResignResponse.getDefaultInstance();
-                        })));
+        caller -> {
+          ElectionTerm term = term(request.hasLeader(), request.getLeader());
+          return term == null
+              ? CompletableFuture.completedFuture(
+                  ResignResponse.newBuilder().setHeader(heads.of(caller).now()).build())
+              : heads.atLock(term.name(), _ -> resign(caller, term)).apply(caller);
+        });
+  }
+
+  private static CompletableFuture<ResignResponse> resign(
+      Admission.Granted caller, ElectionTerm term) {
+    return caller
+        .locks()
+        .release(Messages.key(term.name()), term.lease(), term.token())
+        .thenApply(
+            reply -> {
+              var _ = LockService.done(reply, NOT_LEADER);
+              return ResignResponse.getDefaultInstance();
+            });
   }
 
   @Override

@@ -2,17 +2,20 @@ package io.raftkv.adapters.grpc.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
+import io.grpc.StatusRuntimeException;
 import io.raftkv.protocol.etcd.AuthGrpc;
 import io.raftkv.protocol.etcd.CampaignRequest;
 import io.raftkv.protocol.etcd.CampaignResponse;
 import io.raftkv.protocol.etcd.ClusterGrpc;
 import io.raftkv.protocol.etcd.ElectionGrpc;
 import io.raftkv.protocol.etcd.KVGrpc;
+import io.raftkv.protocol.etcd.LeaderKey;
 import io.raftkv.protocol.etcd.LeaderRequest;
 import io.raftkv.protocol.etcd.LeaseGrantRequest;
 import io.raftkv.protocol.etcd.LeaseGrpc;
@@ -21,6 +24,7 @@ import io.raftkv.protocol.etcd.LeaseTimeToLiveResponse;
 import io.raftkv.protocol.etcd.LockGrpc;
 import io.raftkv.protocol.etcd.LockRequest;
 import io.raftkv.protocol.etcd.MaintenanceGrpc;
+import io.raftkv.protocol.etcd.ProclaimRequest;
 import io.raftkv.protocol.etcd.PutRequest;
 import io.raftkv.protocol.etcd.ResignRequest;
 import io.raftkv.protocol.etcd.SnapshotRequest;
@@ -126,6 +130,40 @@ final class ServicesTest {
     assertEquals("me", elections.leader(ask).getKv().getValue().toStringUtf8());
     assertEquals(won.getLeader().getRev(), elections.leader(ask).getKv().getCreateRevision());
     var _ = elections.resign(ResignRequest.newBuilder().setLeader(won.getLeader()).build());
+  }
+
+  @Test
+  void onlyTheKeyAndRevisionOfThePresentTermProclaimAndResign() {
+    ElectionGrpc.ElectionBlockingStub elections = ElectionGrpc.newBlockingStub(served.channel);
+    ByteString name = ByteString.copyFromUtf8("jobs/web");
+    CampaignRequest campaign =
+        CampaignRequest.newBuilder().setName(name).setLease(grant(60)).build();
+    LeaderRequest ask = LeaderRequest.newBuilder().setName(name).build();
+    LeaderKey earlier = elections.campaign(campaign).getLeader();
+    var _ = elections.resign(ResignRequest.newBuilder().setLeader(earlier).build());
+    LeaderKey present = elections.campaign(campaign).getLeader();
+    for (LeaderKey wrong :
+        List.of(
+            earlier,
+            earlier.toBuilder().clearKey().build(),
+            present.toBuilder().setRev(0).build(),
+            present.toBuilder().setRev(1).build(),
+            present.toBuilder().setRev(Long.MAX_VALUE).build(),
+            present.toBuilder().setKey(ByteString.copyFromUtf8("other/5")).build(),
+            present.toBuilder().setKey(name).build())) {
+      ProclaimRequest proclaim = ProclaimRequest.newBuilder().setLeader(wrong).build();
+      assertEquals(
+          "UNKNOWN: election: not leader",
+          assertThrows(StatusRuntimeException.class, () -> elections.proclaim(proclaim))
+              .getMessage());
+      var _ = elections.resign(ResignRequest.newBuilder().setLeader(wrong).build());
+      assertEquals(present.getRev(), elections.leader(ask).getKv().getModRevision());
+    }
+    LeaderKey bare = present.toBuilder().clearName().clearLease().build();
+    var _ = elections.proclaim(ProclaimRequest.newBuilder().setLeader(bare).setValue(name).build());
+    assertEquals(name, elections.leader(ask).getKv().getValue());
+    var _ = elections.resign(ResignRequest.newBuilder().setLeader(bare).build());
+    assertThrows(StatusRuntimeException.class, () -> elections.leader(ask));
   }
 
   @Test
