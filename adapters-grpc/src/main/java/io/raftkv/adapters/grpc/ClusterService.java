@@ -8,6 +8,7 @@ import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.edge.Admission;
 import io.raftkv.application.edge.PeerAddress;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.problem.Problems;
@@ -46,15 +47,20 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
-    Answer.handle(client, answer -> answer.send(status()));
+    Admission.Granted caller = CallGate.ADMISSION.get();
+    Answer.handle(
+        client,
+        answer ->
+            answer.respond(
+                caller.figures().statistics(useCases.node(), useCases.shards()),
+                store -> status(caller, store)));
   }
 
-  private StatusResponse status() {
-    Leadership leadership = useCases.cluster().leadership();
-    StoreStatistics store = useCases.node().statistics();
+  private StatusResponse status(Admission.Granted caller, StoreStatistics store) {
+    Leadership leadership = caller.figures().of(useCases.cluster().leadership());
     NodeStatus.NotReady notReady = useCases.node().status().notReady();
-    NodeCondition condition = useCases.node().condition();
-    boolean showsHash = CallGate.ADMISSION.get().reachesAllKeys();
+    NodeCondition condition = caller.figures().of(useCases.node().condition());
+    boolean showsHash = caller.reachesAllKeys();
     StatusResponse.Builder status = StatusResponse.newBuilder();
     if (condition != null) {
       status.setCondition(condition(condition, showsHash));
@@ -112,7 +118,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         client,
         answer ->
             answer.respond(
-                useCases.cluster().members(),
+                useCases.cluster().members().thenApply(CallGate.ADMISSION.get().figures()::of),
                 members ->
                     ListMembersResponse.newBuilder()
                         .addAllMembers(members.stream().map(one -> member(one, showsHash)).toList())

@@ -335,7 +335,7 @@ final class KvStoreService extends KVStoreGrpc.KVStoreImplBase {
 
   @Override
   public void getStats(GetStatsRequest request, StreamObserver<GetStatsResponse> client) {
-    Answer.handle(client, answer -> answer.send(Leaderships.stats(useCases)));
+    Answer.handle(client, answer -> answer.respond(Leaderships.stats(useCases), all -> all));
   }
 
   @Override
@@ -348,7 +348,8 @@ final class KvStoreService extends KVStoreGrpc.KVStoreImplBase {
   @Override
   public void getLeadershipInfo(
       GetLeadershipInfoRequest request, StreamObserver<GetLeadershipInfoResponse> client) {
-    Answer.handle(client, answer -> answer.send(Leaderships.info(useCases.cluster().leadership())));
+    Leadership leadership = CallGate.ADMISSION.get().figures().of(useCases.cluster().leadership());
+    Answer.handle(client, answer -> answer.send(Leaderships.info(leadership)));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.UseCases;
+import io.raftkv.application.edge.VisibleFigures;
 import io.raftkv.application.problem.ClusterProblems;
 import io.raftkv.protocol.kvstore.Election;
 import io.raftkv.protocol.kvstore.GetElectionHistoryResponse;
@@ -14,6 +15,7 @@ import io.raftkv.protocol.kvstore.GetStatsResponse;
 import io.raftkv.protocol.kvstore.StepdownResponse;
 import io.raftkv.protocol.kvstore.TransferLeadershipResponse;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +37,14 @@ final class Leaderships {
     return text == null ? "" : text;
   }
 
-  static GetStatsResponse stats(UseCases useCases) {
-    StoreStatistics store = useCases.node().statistics();
-    Leadership leadership = useCases.cluster().leadership();
+  static CompletableFuture<GetStatsResponse> stats(UseCases useCases) {
+    VisibleFigures figures = CallGate.ADMISSION.get().figures();
+    return figures
+        .statistics(useCases.node(), useCases.shards())
+        .thenApply(store -> stats(store, figures.of(useCases.cluster().leadership())));
+  }
+
+  private static GetStatsResponse stats(StoreStatistics store, Leadership leadership) {
     return GetStatsResponse.newBuilder()
         .setKeyCount(store.keyCount())
         .setGetCount(store.gets())

@@ -4,6 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.edge.VisibleFigures;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.protocol.v1.GetLeaseRequest;
@@ -92,6 +93,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> client) {
+    VisibleFigures figures = CallGate.ADMISSION.get().figures();
     Answer.handle(
         client,
         answer ->
@@ -100,7 +102,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
                 reply -> {
                   Leases.Ended ended = done(reply);
                   return RevokeLeaseResponse.newBuilder()
-                      .setRevision(ended.revision())
+                      .setRevision(figures.revisionOfFirstGroup(ended.revision()))
                       .setDeleted(ended.keys())
                       .build();
                 }));

@@ -32,6 +32,8 @@ import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Role;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.ShardMap;
 import java.time.InstantSource;
 import java.util.UUID;
@@ -53,6 +55,7 @@ public final class AccessService implements AccessControl {
   private final CredentialJudge judge;
   private final KeyUse keyUse;
   private final Stores stores;
+  private final Tenants tenants;
   private final ReadGate readGate;
   private final PermittedWatches hub;
   private final AuditNotes audit;
@@ -74,6 +77,7 @@ public final class AccessService implements AccessControl {
       Tokens tokens,
       KeyUse keyUse,
       Stores stores,
+      Tenants tenants,
       ReadGate readGate,
       PermittedWatches hub,
       AuditLog audit,
@@ -85,11 +89,16 @@ public final class AccessService implements AccessControl {
     this.judge = new CredentialJudge(directory, tokens, clock);
     this.keyUse = keyUse;
     this.stores = stores;
+    this.tenants = tenants;
     this.readGate = readGate;
     this.hub = hub;
     this.audit = new AuditNotes(audit);
     this.observer = observer;
     this.clock = clock;
+  }
+
+  Tenants tenants() {
+    return tenants;
   }
 
   AuditNotes audit() {
@@ -328,8 +337,19 @@ public final class AccessService implements AccessControl {
     return stores.shards();
   }
 
-  /** Decides as the policy does, but lets a user compact a shard that is its own. */
+  @Override
+  public long bytesOutside(KeyRange roots) {
+    return tenants.bytesOutside(roots);
+  }
+
+  /**
+   * Decides as the policy does, but lets a user compact a shard that is its own. A tenant may not
+   * read metrics, which are about all shards.
+   */
   Decision decide(Caller caller, Action action) {
+    if (action == Action.READ_METRICS && new Tenancy(caller, shards()).isTenant()) {
+      return new Decision.Denied(Denial.SCOPE);
+    }
     return action == Action.COMPACT && new Tenancy(caller, shards()).mayCompact()
         ? Decision.ALLOWED
         : AccessPolicy.decide(caller.rights(), action);
@@ -342,7 +362,9 @@ public final class AccessService implements AccessControl {
 
   @Override
   public Watches watches(Caller caller) {
-    return Root.of(caller.root()).over(hub.under(() -> new GuardedWatch(caller, this)));
+    Key root = caller.root();
+    PermittedWatches counted = root == null ? hub : new CountedWatches(hub, tenants, root);
+    return Root.of(root).over(counted.under(() -> new GuardedWatch(caller, this)));
   }
 
   @Override

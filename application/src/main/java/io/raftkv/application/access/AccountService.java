@@ -3,6 +3,7 @@ package io.raftkv.application.access;
 import io.raftkv.application.api.AccountReply;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.Passwords;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AccessDirectory;
@@ -15,6 +16,7 @@ import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.key.Key;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -34,32 +36,39 @@ public final class AccountService implements Accounts {
   private final Directory directory;
   private final Passwords passwords;
   private final KeyUse keyUse;
+  private final Tenants tenants;
   private final InstantSource clock;
   private final boolean anyPassword;
   private final SecureRandom random = new SecureRandom();
 
   /** Creates the service over the directory. */
   public AccountService(
-      Directory directory, Passwords passwords, KeyUse keyUse, InstantSource clock) {
-    this(directory, passwords, keyUse, clock, false);
+      Directory directory,
+      Passwords passwords,
+      KeyUse keyUse,
+      Tenants tenants,
+      InstantSource clock) {
+    this(directory, passwords, keyUse, tenants, clock, false);
   }
 
   private AccountService(
       Directory directory,
       Passwords passwords,
       KeyUse keyUse,
+      Tenants tenants,
       InstantSource clock,
       boolean anyPassword) {
     this.directory = directory;
     this.passwords = passwords;
     this.keyUse = keyUse;
+    this.tenants = tenants;
     this.clock = clock;
     this.anyPassword = anyPassword;
   }
 
   @Override
   public Accounts withAnyPassword() {
-    return new AccountService(directory, passwords, keyUse, clock, true);
+    return new AccountService(directory, passwords, keyUse, tenants, clock, true);
   }
 
   /** Returns why the password is not allowed, or null if it is. */
@@ -307,6 +316,10 @@ public final class AccountService implements Accounts {
             now,
             timeToLive == null ? ApiKey.NEVER : expiry(now, timeToLive),
             0);
+    Key root = caller.root();
+    if (root != null && !tenants.hasRoomFor(root, key)) {
+      return CompletableFuture.completedFuture(new AccountReply.Unavailable<>(Refusal.STORE_FULL));
+    }
     return directory.change(
         caller,
         "add_api_key",

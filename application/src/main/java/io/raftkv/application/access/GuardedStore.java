@@ -3,7 +3,6 @@ package io.raftkv.application.access;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTxnReply;
@@ -34,7 +33,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -118,40 +116,18 @@ final class GuardedStore implements KeyValueStore {
     }
     return put.lease() == Command.NO_LEASE
         ? audited(store.put(put, id), put.key())
-        : attaching(Stream.of(put.lease()), () -> store.put(put, id), refused -> refused)
+        : attaching(
+                Stream.of(put.lease()),
+                missing -> store.put(missing.replacedIn(put), id),
+                refused -> refused)
             .thenApply(ended -> audited(ended, put.key()));
   }
 
-  /**
-   * Sends a write that attaches keys to leases, unless a lease has a key that the caller may not
-   * change. With one key more, such a lease could no longer be renewed or revoked by its owner.
-   */
   private <T> CompletableFuture<T> attaching(
-      Stream<Long> leases, Supplier<CompletableFuture<T>> write, Function<WriteReply, T> failed) {
-    KeyRanges writable = caller.rights().writable();
-    if (writable.isAll()) {
-      return write.get();
-    }
-    CompletableFuture<@Nullable WriteReply> obstacle = CompletableFuture.completedFuture(null);
-    for (long lease : leases.distinct().toList()) {
-      obstacle =
-          obstacle.thenCompose(
-              found ->
-                  found == null
-                      ? store.leases().hasOnly(lease, writable).thenApply(GuardedStore::obstacle)
-                      : CompletableFuture.completedFuture(found));
-    }
-    return obstacle.thenCompose(
-        found ->
-            found == null ? write.get() : CompletableFuture.completedFuture(failed.apply(found)));
-  }
-
-  private static @Nullable WriteReply obstacle(LeaseReply<Boolean> reply) {
-    return switch (reply) {
-      case LeaseReply.Failed<Boolean>(WriteReply why) -> why;
-      case LeaseReply.Done<Boolean>(Boolean all) ->
-          all ? null : new WriteReply.Denied(Denial.SCOPE);
-    };
+      Stream<Long> leases,
+      Function<MissingLeases, CompletableFuture<T>> write,
+      Function<WriteReply, T> failed) {
+    return new LeaseAccess(store.leases(), caller, access.tenants()).attach(leases, write, failed);
   }
 
   @Override
@@ -171,7 +147,10 @@ final class GuardedStore implements KeyValueStore {
     }
     return changes.isEmpty()
         ? store.batch(changes, id)
-        : attaching(leases(changes.stream()), () -> store.batch(changes, id), refused -> refused)
+        : attaching(
+                leases(changes.stream()),
+                missing -> store.batch(missing.replacedIn(changes), id),
+                refused -> refused)
             .thenApply(ended -> audited(ended, changes.getFirst().key()));
   }
 
@@ -223,7 +202,7 @@ final class GuardedStore implements KeyValueStore {
     Command.Txn command = transaction.command();
     return attaching(
             leases(Stream.concat(command.then().stream(), command.otherwise().stream())),
-            () -> store.txn(transaction, id),
+            missing -> store.txn(missing.replacedIn(transaction), id),
             TxnReply.Failed::new)
         .thenApply(
             ended ->
@@ -264,7 +243,9 @@ final class GuardedStore implements KeyValueStore {
         ? CompletableFuture.completedFuture(
             new OrderedTxnReply.Failed(new WriteReply.Denied(denial)))
         : attaching(
-                transaction.leases(), () -> store.txn(transaction, id), OrderedTxnReply.Failed::new)
+                transaction.leases(),
+                missing -> store.txn(missing.replacedIn(transaction), id),
+                OrderedTxnReply.Failed::new)
             .thenApply(ended -> judgedAgain(transaction, ended));
   }
 

@@ -2,6 +2,7 @@ package io.raftkv.application.api;
 
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.ShardMap;
 
 /**
@@ -58,5 +59,10 @@ public interface AccessControl {
   /** Returns the table of shards as this node knows it now. */
   default ShardMap shards() {
     return ShardMap.EMPTY;
+  }
+
+  /** Returns the memory for leases, watches and API keys of the users with roots in the range. */
+  default long bytesOutside(KeyRange roots) {
+    return 0;
   }
 }

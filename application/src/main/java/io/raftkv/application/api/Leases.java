@@ -15,6 +15,9 @@ import java.util.concurrent.CompletableFuture;
  * reported this time. It can end later: a new leader gives every lease its full time again, and
  * time during which the leader could not serve clients does not count.
  *
+ * <p>A lease belongs to the root of the caller who granted it, and does not exist for other roots.
+ * All roots share the ids.
+ *
  * <p>Thread-safe; no method blocks. Futures complete as those of {@link KeyValueStore}.
  */
 public interface Leases {
@@ -56,8 +59,8 @@ public interface Leases {
   CompletableFuture<LeaseReply<Page>> list(long after, int limit);
 
   /**
-   * Returns a view that shows only these keys. It lists the leases that have such a key, and those
-   * that have no key.
+   * Returns a view that shows only these keys. Of the leases that exist for the caller, it lists
+   * those that have such a key, and those that have no key.
    */
   Leases within(KeyRanges visible);
 

@@ -90,6 +90,11 @@ public sealed interface Admission {
       return new Tenancy(caller, entrance.access().shards());
     }
 
+    /** Returns the filter for the figures about the store and the cluster. */
+    public VisibleFigures figures() {
+      return new VisibleFigures(tenancy(), entrance.access());
+    }
+
     /**
      * Returns the answer to a request that copies nothing but the caller's {@link #store}. A caller
      * with a shard of its own needs only the right to read for that.

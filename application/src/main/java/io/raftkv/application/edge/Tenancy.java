@@ -2,6 +2,7 @@ package io.raftkv.application.edge;
 
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.rooted.Root;
+import io.raftkv.domain.access.Role;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -22,6 +23,11 @@ public record Tenancy(Caller caller, ShardMap map) {
   public static boolean isSetApart(Shard shard, ShardMap map) {
     return !shard.automatic()
         || map.together().stream().anyMatch(kept -> !kept.range().and(shard.range()).isEmpty());
+  }
+
+  /** Returns whether the caller has a root, and is no admin. */
+  public boolean isTenant() {
+    return caller.root() != null && caller.rights().role() != Role.ADMIN;
   }
 
   /** Returns the shard that consists of the caller's root, if the caller may read all of it. */

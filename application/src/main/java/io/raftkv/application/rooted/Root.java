@@ -52,7 +52,8 @@ public final class Root {
     return prefix.length == 0;
   }
 
-  KeyRanges below() {
+  /** Returns the keys of the store that the caller sees. */
+  public KeyRanges below() {
     return KeyRanges.of(List.of(below));
   }
 

@@ -6,7 +6,7 @@ import io.raftkv.domain.key.KeyRanges;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The leases with their keys below a root. Leases belong to the whole store. */
+/** The leases with their keys below a root. */
 final class RootedLeases implements Leases {
   private final Leases leases;
   private final Root root;

@@ -62,15 +62,17 @@ final class RootedStore implements KeyValueStore {
   @Override
   public CompletableFuture<WriteReply> batch(List<Command.Change> changes, @Nullable RequestId id) {
     return changes.stream().allMatch(change -> root.hasRoomFor(change.key()))
-        ? store.batch(changes.stream().map(commands::change).toList(), id)
+        ? store.batch(
+            changes.stream().map(commands::change).toList(), changes.isEmpty() ? null : id)
         : CompletableFuture.completedFuture(TOO_LONG);
   }
 
   @Override
   public CompletableFuture<RangeDeletionReply> deleteRange(
       RangeDeletion deletion, @Nullable RequestId id) {
+    List<KeyRange> ranges = root.toStore(deletion.ranges());
     return store
-        .deleteRange(deletion.withRanges(root.toStore(deletion.ranges())), id)
+        .deleteRange(deletion.withRanges(ranges), ranges.isEmpty() ? null : id)
         .thenApply(
             reply ->
                 switch (reply) {
@@ -78,6 +80,14 @@ final class RootedStore implements KeyValueStore {
                       new RangeDeletionReply.Done(revision, keys, root.toCaller(previous), all);
                   case RangeDeletionReply.Stopped stopped -> stopped;
                 });
+  }
+
+  /**
+   * Returns the id if the request is about some key. A request without keys changes nothing, and
+   * the first group would remember it outside of the root's quota.
+   */
+  private @Nullable RequestId ifKeys(Stream<KeyNeed> needs, @Nullable RequestId id) {
+    return id == null || needs.allMatch(need -> root.toStore(need.range()).isEmpty()) ? null : id;
   }
 
   /** Returns whether the needs are all about keys that the store can have. */
@@ -90,7 +100,7 @@ final class RootedStore implements KeyValueStore {
   @Override
   public CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id) {
     return hasRoomFor(transaction.needs())
-        ? store.txn(commands.transaction(transaction), id)
+        ? store.txn(commands.transaction(transaction), ifKeys(transaction.needs(), id))
         : CompletableFuture.completedFuture(new TxnReply.Failed(TOO_LONG));
   }
 
@@ -99,7 +109,7 @@ final class RootedStore implements KeyValueStore {
       OrderedTransaction transaction, @Nullable RequestId id) {
     return hasRoomFor(transaction.needs())
         ? store
-            .txn(commands.transaction(transaction), id)
+            .txn(commands.transaction(transaction), ifKeys(transaction.needs(), id))
             .thenApply(
                 reply ->
                     reply instanceof OrderedTxnReply.Done(long revision, var chosen)

@@ -1,8 +1,14 @@
 package io.raftkv.application.service;
 
+import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.state.Footprint;
+import io.raftkv.domain.state.Retries;
 import io.raftkv.domain.state.StateMachine;
+import org.jspecify.annotations.Nullable;
 
 /** The memory that the keys and the remembered requests of a store may use. Thread-safe. */
 final class Quota {
@@ -37,8 +43,19 @@ final class Quota {
         || Footprint.added(command, state.keySpace()) <= Math.max(0, room);
   }
 
-  /** Returns whether the store can remember one more request. */
-  boolean hasRoomForRequest() {
-    return state.requestBytes() <= bytes / 2;
+  /**
+   * Returns whether the store can remember one more request. A root that shares the group with
+   * other users must leave room for theirs.
+   */
+  boolean hasRoomForRequest(@Nullable Authority sender, RequestId id) {
+    Key root = sender == null ? null : state.directory().rootOf(sender.actor().userId());
+    return state.requestBytes() <= bytes / 2
+        && (root == null
+            || isAlone(root)
+            || state.leavesRoomForRequests(root, Retries.clientOf(sender, id), bytes / 2));
+  }
+
+  private boolean isAlone(Key root) {
+    return state.territory().held().isWithin(Scope.rootedAt(root).ranges());
   }
 }

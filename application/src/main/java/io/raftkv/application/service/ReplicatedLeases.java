@@ -13,6 +13,7 @@ import io.raftkv.domain.access.Actor;
 import io.raftkv.domain.access.Authority;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Resolution;
 import io.raftkv.domain.command.Command;
@@ -97,13 +98,37 @@ final class ReplicatedLeases implements Leases {
   public CompletableFuture<LeaseReply<Held>> grant(Duration timeToLive, long id) {
     long lease = id == ANY_ID ? 1 + IDS.nextLong(Long.MAX_VALUE - 1) : id;
     Duration granted = bounded(timeToLive);
-    return store
-        .submit(new Command.GrantLease(lease, granted.toMillis()), null)
+    return submitGrant(lease, granted.toMillis(), owner())
         .thenApply(
             reply ->
                 reply instanceof WriteReply.Applied(Outcome.LeaseGranted _)
                     ? new LeaseReply.Done<>(new Held(lease, granted, granted))
                     : new LeaseReply.Failed<>(reply));
+  }
+
+  /** Grants the lease without an owner while a member of the cluster is too old to know owners. */
+  private CompletableFuture<WriteReply> submitGrant(
+      long id, long millis, @Nullable LeaseOwner owner) {
+    return store
+        .submit(new Command.GrantLease(id, millis, owner), null)
+        .thenCompose(
+            reply ->
+                owner != null && reply.equals(new WriteReply.Refused(Refusal.UPGRADING))
+                    ? submitGrant(id, millis, null)
+                    : CompletableFuture.completedFuture(reply));
+  }
+
+  /** Returns the owner of new leases. A store without roots names none, and keeps its format. */
+  private @Nullable LeaseOwner owner() {
+    Key root = root();
+    if (root != null) {
+      return new LeaseOwner(root);
+    }
+    return machine.directory().hasRoots() ? LeaseOwner.NO_ROOT : null;
+  }
+
+  private @Nullable Key root() {
+    return authority == null ? null : machine.directory().rootOf(authority.actor().userId());
   }
 
   /** Returns the nearest time to live that a lease can have, in whole milliseconds. */
@@ -236,8 +261,9 @@ final class ReplicatedLeases implements Leases {
           List<CompletableFuture<LeaseReply<Held>>> page = new ArrayList<>();
           boolean hasMore = false;
           long last = after;
+          Key root = root();
           for (Lease lease : machine.leases().after(after)) {
-            if (!isVisible(lease)) {
+            if (!isVisible(lease, root)) {
               continue;
             }
             if (page.size() == limit) {
@@ -277,7 +303,15 @@ final class ReplicatedLeases implements Leases {
     return new LeaseReply.Done<>(new Page(leases, hasMore));
   }
 
-  private boolean isVisible(Lease lease) {
+  /**
+   * Returns whether to list the lease. Without an owner, only its keys show that it belongs to a
+   * root. This group cannot judge keys in shards, so it leaves those leases to the caller's guard.
+   */
+  private boolean isVisible(Lease lease, @Nullable Key root) {
+    LeaseOwner owner = lease.owner();
+    if (owner != null && !owner.admits(root, visible)) {
+      return false;
+    }
     if (visible.isAll()) {
       return true;
     }
@@ -288,7 +322,9 @@ final class ReplicatedLeases implements Leases {
       }
       hasKeys = true;
     }
-    return !hasKeys;
+    return (owner == null && root != null)
+        ? !machine.territory().loans().of(lease.id()).isEmpty()
+        : !hasKeys;
   }
 
   /** Runs the request once this node has applied everything that was acknowledged before. */

@@ -173,7 +173,7 @@ public final class ReplicatedStore implements KeyValueStore {
       counts.refusedForRoom.increment();
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.STORE_FULL));
     }
-    if (id != null && !quota.hasRoomForRequest()) {
+    if (id != null && !quota.hasRoomForRequest(authority, id)) {
       return CompletableFuture.completedFuture(
           new WriteReply.Applied(new Outcome.TooManyClients()));
     }

@@ -47,6 +47,16 @@ public final class ShardedStatistics {
     return sum;
   }
 
+  /** Returns the memory that a shard uses. The figure of another node is a second or two old. */
+  public static long memoryBytes(ShardGroups groups, Shard shard) {
+    Group group = groups.of(shard.id());
+    if (group != null) {
+      return group.stateMachine().bytes() + group.stateMachine().requestBytes();
+    }
+    SurveyReply.Description distant = groups.distant().survey().description(shard);
+    return distant == null ? 0 : distant.bytes();
+  }
+
   /**
    * Counts a group's keys without the copies that it has during a move and for some seconds after.
    */

@@ -4,6 +4,7 @@ import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.application.access.AccessService;
 import io.raftkv.application.access.FirstAdmin;
 import io.raftkv.application.access.KeyUse;
+import io.raftkv.application.access.Tenants;
 import io.raftkv.application.api.AuthReply;
 import io.raftkv.application.api.Credentials;
 import io.raftkv.application.api.Origin;
@@ -115,6 +116,7 @@ public class AccessBenchmark {
             new JwtTokens(SECRETS, Duration.ofDays(36_500), clock),
             new KeyUse(opened.stateMachine()::directory, opened.groupCommit()),
             opened.store()::forCaller,
+            new Tenants(opened.stateMachine(), _ -> 0),
             new ReadGate(ReadBarrier.ALONE),
             new WatchHub(
                 opened.stateMachine(),

@@ -81,6 +81,7 @@ final class AccessModule {
       Tokens tokens,
       StateMachine stateMachine,
       Stores groups,
+      ShardHost shards,
       MeteredStore metered,
       KeyUse keyUse,
       ReadGate readGate,
@@ -97,6 +98,7 @@ final class AccessModule {
             tokens,
             keyUse,
             stores.in(() -> stateMachine.territory().map()),
+            shards.tenants(),
             readGate,
             watches,
             audit,
@@ -146,8 +148,12 @@ final class AccessModule {
   @Provides
   @Singleton
   static Accounts accounts(
-      Directory directory, LatePasswords passwords, KeyUse keyUse, InstantSource clock) {
-    return new AccountService(directory, passwords, keyUse, clock);
+      Directory directory,
+      LatePasswords passwords,
+      KeyUse keyUse,
+      ShardHost shards,
+      InstantSource clock) {
+    return new AccountService(directory, passwords, keyUse, shards.tenants(), clock);
   }
 
   @Provides

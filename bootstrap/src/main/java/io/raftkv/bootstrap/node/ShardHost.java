@@ -2,11 +2,13 @@ package io.raftkv.bootstrap.node;
 
 import io.raftkv.adapters.raft.RaftGroup;
 import io.raftkv.adapters.raft.Visits;
+import io.raftkv.application.access.Tenants;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.DistantGroups;
 import io.raftkv.application.shard.HostedWatches;
 import io.raftkv.application.shard.Reception;
 import io.raftkv.application.shard.ShardGroups;
+import io.raftkv.application.shard.ShardedStatistics;
 import io.raftkv.application.visit.Neighbours;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
@@ -49,6 +51,7 @@ final class ShardHost implements ShardGroups {
   private final GroupFactory factory;
   private final DistantGroups distant;
   private final String nodeId;
+  private final Tenants tenants;
   private final Map<Long, HostedShard> shards = new ConcurrentHashMap<>();
   private final ExecutorService slow =
       Executors.newFixedThreadPool(
@@ -69,6 +72,8 @@ final class ShardHost implements ShardGroups {
   ShardHost(Group first, GroupFactory factory, Configuration configuration) {
     this.first = first;
     this.factory = factory;
+    this.tenants =
+        new Tenants(first.stateMachine(), shard -> ShardedStatistics.memoryBytes(this, shard));
     this.nodeId = configuration.value(Settings.NODE_ID);
     Visits visits = configuration.value(Settings.RAFT_ENABLED) ? factory.network().visits() : null;
     this.distant = new DistantGroups(this, nodeId, visits == null ? Neighbours.NONE : visits);
@@ -97,6 +102,10 @@ final class ShardHost implements ShardGroups {
   @Override
   public ScheduledExecutorService waiting() {
     return waiting;
+  }
+
+  Tenants tenants() {
+    return tenants;
   }
 
   /** Returns the groups of all shards that this node has opened. */
@@ -213,13 +222,18 @@ final class ShardHost implements ShardGroups {
   /**
    * Gives each group what the others leave of the memory for keys, and a part of the memory for
    * history: half of it in equal parts, and half by the size of the groups. A shard that has
-   * exactly the keys of a kept range gets at most the quota of that range.
+   * exactly the keys of a kept range gets at most the quota of that range, less what its roots take
+   * elsewhere.
    */
   private void shareMemory(ShardMap table) {
     Map<KeyRange, Long> quotas = new HashMap<>();
     table.together().stream()
         .filter(kept -> kept.quotaBytes() > 0)
-        .forEach(kept -> quotas.put(kept.range(), kept.quotaBytes()));
+        .forEach(
+            kept ->
+                quotas.put(
+                    kept.range(),
+                    Math.max(0, kept.quotaBytes() - tenants.bytesOutside(kept.range()))));
     Map<Group, Long> all = new HashMap<>(Map.of(first, Long.MAX_VALUE)); // with their own quotas
     for (Shard shard : table.all()) {
       Group group = of(shard.id());

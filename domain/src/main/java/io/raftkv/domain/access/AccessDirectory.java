@@ -1,5 +1,6 @@
 package io.raftkv.domain.access;
 
+import io.raftkv.domain.key.Key;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -47,6 +48,17 @@ public final class AccessDirectory {
   /** Returns whether there is an enabled admin. Without one, nobody can manage users. */
   public boolean hasAdmin() {
     return content.users.hasAdmin();
+  }
+
+  /** Returns whether some user has a root. */
+  public boolean hasRoots() {
+    return content.users.hasRoots();
+  }
+
+  /** Returns the root of a user; null if the user has none, or does not exist. */
+  public @Nullable Key rootOf(UUID userId) {
+    User user = content.users.get(userId);
+    return user == null ? null : user.scope().root();
   }
 
   /** Returns whether the directory demands credentials from all callers. */

@@ -11,6 +11,7 @@ final class Users {
   private final Map<UUID, User> byId = new ConcurrentHashMap<>();
   private final Map<String, User> byName = new ConcurrentHashMap<>();
   private volatile int admins;
+  private volatile int rooted;
 
   @Nullable User get(UUID id) {
     return byId.get(id);
@@ -34,12 +35,28 @@ final class Users {
     User before = byId.put(user.id(), user);
     byName.put(user.name(), user);
     count((isAdmin(user) ? 1 : 0) - (before != null && isAdmin(before) ? 1 : 0));
+    countRooted(roots(user) - roots(before));
   }
 
   void remove(User user) {
     byId.remove(user.id());
     byName.remove(user.name());
     count(isAdmin(user) ? -1 : 0);
+    countRooted(-roots(user));
+  }
+
+  private static int roots(@Nullable User user) {
+    return user == null || user.scope().root() == null ? 0 : 1;
+  }
+
+  private void countRooted(int more) {
+    int now = rooted; // only the writing thread changes the number
+    rooted = now + more;
+  }
+
+  /** Returns whether some user has a root. */
+  boolean hasRoots() {
+    return rooted > 0;
   }
 
   private void count(int more) {

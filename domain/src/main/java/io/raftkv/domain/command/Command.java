@@ -2,11 +2,13 @@ package io.raftkv.domain.command;
 
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A change to the store that a client, or the store itself, asks for. The state machine applies
@@ -257,8 +259,15 @@ public sealed interface Command {
    * @param id a positive number
    * @param timeToLiveMillis the time after which the lease ends if nobody renews it. The leader
    *     measures it, since the state machine has no clock
+   * @param owner null while no user has a root, and while a member of the cluster knows no owners
    */
-  record GrantLease(long id, long timeToLiveMillis) implements ForLease {
+  record GrantLease(long id, long timeToLiveMillis, @Nullable LeaseOwner owner)
+      implements ForLease {
+    /** Creates the grant of a lease without an owner. */
+    public GrantLease(long id, long timeToLiveMillis) {
+      this(id, timeToLiveMillis, null);
+    }
+
     /** Rejects impossible numbers. */
     public GrantLease {
       if (id <= NO_LEASE || timeToLiveMillis <= 0) {

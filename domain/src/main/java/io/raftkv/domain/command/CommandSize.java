@@ -1,5 +1,7 @@
 package io.raftkv.domain.command;
 
+import io.raftkv.domain.access.LeaseOwner;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardStep;
@@ -66,6 +68,7 @@ final class CommandSize {
       }
       case Command.ForShards(ShardStep step) -> step.approximateBytes();
       case Command.ForClaims(ClaimStep step) -> step.approximateBytes();
+      case Command.GrantLease(_, _, LeaseOwner(Key root)) when root != null -> 32 + root.size();
       case Command.ForLease _ -> 32;
       case Command.EndLeases end -> 32 + 16 * end.leases().size();
       case Command.DeleteRange delete -> 48 + bytes(delete.ranges());

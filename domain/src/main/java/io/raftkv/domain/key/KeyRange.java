@@ -1,5 +1,6 @@
 package io.raftkv.domain.key;
 
+import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,5 +90,11 @@ public record KeyRange(
     }
     int order = from.compareTo(to);
     return order > 0 || (order == 0 && !(fromInclusive && toInclusive));
+  }
+
+  /** Returns a view of the entries whose keys are in this range, which must not be empty. */
+  public <V> NavigableMap<Key, V> within(NavigableMap<Key, V> all) {
+    NavigableMap<Key, V> tail = from == null ? all : all.tailMap(from, fromInclusive);
+    return to == null ? tail : tail.headMap(to, toInclusive);
   }
 }

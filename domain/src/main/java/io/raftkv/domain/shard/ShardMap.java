@@ -149,4 +149,14 @@ public final class ShardMap {
             .noneMatch(
                 other -> other.occupies(shard.partner()) && OLDEST_FIRST.compare(other, shard) < 0);
   }
+
+  /** Returns the memory that the shard may use; 0 if it has no quota of its own. */
+  public long quotaOf(Shard shard) {
+    for (ShardEntry.Together kept : together()) {
+      if (kept.range().equals(shard.range())) {
+        return kept.quotaBytes();
+      }
+    }
+    return 0;
+  }
 }

@@ -24,7 +24,7 @@ public final class Footprint {
   private static final int DEADLINE_OVERHEAD_BYTES = 80;
 
   /** The memory for a lease's objects, with those that the leader needs to measure its time. */
-  static final int LEASE_BYTES = 250;
+  public static final int LEASE_BYTES = 250;
 
   /** The memory for the attachment of a key to its lease. */
   private static final int ATTACHMENT_OVERHEAD_BYTES = 80;

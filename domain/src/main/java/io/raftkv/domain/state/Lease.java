@@ -1,5 +1,8 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.access.LeaseOwner;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A lease in the replicated state. The state does not know how long the lease still lives, since
  * only the leader measures that.
@@ -8,8 +11,9 @@ package io.raftkv.domain.state;
  * @param timeToLiveMillis the time for which a renewal extends the lease
  * @param grantIndex the index of the log entry that granted the lease; it tells this lease from
  *     earlier ones with the same id
+ * @param owner null in a copy, and if the grant named no owner
  */
-public record Lease(long id, long timeToLiveMillis, long grantIndex) {
+public record Lease(long id, long timeToLiveMillis, long grantIndex, @Nullable LeaseOwner owner) {
   /**
    * The times to live from here on are those of copies. The first group measures the time of every
    * lease; the groups of shards have copies, which never run out.
@@ -21,6 +25,11 @@ public record Lease(long id, long timeToLiveMillis, long grantIndex) {
     if (id <= 0 || timeToLiveMillis <= 0 || grantIndex <= 0) {
       throw new IllegalArgumentException("an impossible lease");
     }
+  }
+
+  /** Creates a lease without an owner. */
+  public Lease(long id, long timeToLiveMillis, long grantIndex) {
+    this(id, timeToLiveMillis, grantIndex, null);
   }
 
   /** Returns whether this is the copy of a lease of the first group. */

@@ -1,7 +1,10 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.access.LeaseOwner;
+import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -25,8 +28,12 @@ public final class LeaseTable {
   private final ConcurrentSkipListSet<Attachment> attachments =
       new ConcurrentSkipListSet<>(BY_LEASE_AND_KEY);
   private final List<Consumer<Lease>> endListeners = new CopyOnWriteArrayList<>();
+  private final ConcurrentNavigableMap<Key, Owned> byRoot = new ConcurrentSkipListMap<>();
 
   LeaseTable() {}
+
+  /** The number of leases of a root. They share one object for the owner, as a root can be long. */
+  private record Owned(LeaseOwner owner, long leases) {}
 
   /**
    * A key that is attached to a lease.
@@ -78,13 +85,43 @@ public final class LeaseTable {
     return () -> endListeners.remove(listener);
   }
 
-  void add(Lease lease) {
-    leases.put(lease.id(), lease);
+  /** Returns the {@link Footprint} of the leases whose roots are in the range, without keys. */
+  public long bytesOfRoots(KeyRange range) {
+    long count = 0;
+    for (Owned owned : range.within(byRoot).values()) {
+      count += owned.leases();
+    }
+    return count * Footprint.LEASE_BYTES;
+  }
+
+  /** Returns whether the command revokes a lease that does not exist for the caller. */
+  boolean revokesForeign(Command command, Principal caller) {
+    return command instanceof Command.RevokeLease(long id)
+        && leases.get(id) instanceof Lease(_, _, _, LeaseOwner owner)
+        && owner != null
+        && !owner.admits(caller.scope().root(), caller.rights().writable());
+  }
+
+  /** Adds the lease, and returns the equal object that the table keeps. */
+  Lease add(Lease lease) {
+    Lease kept = lease;
+    LeaseOwner owner = lease.owner();
+    if (owner != null && owner.root() != null) {
+      Owned before = byRoot.getOrDefault(owner.root(), new Owned(owner, 0));
+      byRoot.put(owner.root(), new Owned(before.owner(), before.leases() + 1));
+      kept = new Lease(lease.id(), lease.timeToLiveMillis(), lease.grantIndex(), before.owner());
+    }
+    leases.put(kept.id(), kept);
+    return kept;
   }
 
   /** Removes a lease, whose keys are to be removed next. */
   void remove(Lease lease) {
     leases.remove(lease.id());
+    if (lease.owner() instanceof LeaseOwner(Key root) && root != null) {
+      byRoot.computeIfPresent(
+          root, (_, all) -> all.leases() == 1 ? null : new Owned(all.owner(), all.leases() - 1));
+    }
     endListeners.forEach(listener -> listener.accept(lease));
   }
 

@@ -45,8 +45,7 @@ final class LeaseWriter {
     if (leases.get(grant.id()) != null) {
       return new Outcome.LeaseExists();
     }
-    Lease lease = new Lease(grant.id(), grant.timeToLiveMillis(), index);
-    leases.add(lease);
+    Lease lease = leases.add(new Lease(grant.id(), grant.timeToLiveMillis(), index, grant.owner()));
     hash.add(lease);
     count++;
     listener.leaseGranted(lease);

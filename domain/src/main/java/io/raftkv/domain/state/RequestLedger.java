@@ -7,6 +7,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +20,13 @@ import org.jspecify.annotations.Nullable;
  * described there must be opened first; here a client's first request does this. Time comes from
  * the log, so every replica forgets a client at the same entry.
  *
- * <p>The apply thread uses it. Other threads may only {@link #recall}.
+ * <p>The apply thread uses it. Other threads may only {@link #recall} and ask {@link #leavesRoom}.
  */
 final class RequestLedger {
   private final RequestLimits limits;
   private final StateHash hash;
   private final LinkedHashMap<String, PackedRequests> clients; // oldest last request first
+  private final RequestShares shares = new RequestShares();
   private long nowMillis;
   private long bytes;
 
@@ -61,6 +64,7 @@ final class RequestLedger {
       }
       longestSilent.remove();
       bytes -= Footprint.of(client);
+      shares.remove(client);
       hash.remove(client);
       client.unpacked().requests().forEach(request -> hash.remove(client.client(), request));
     }
@@ -95,6 +99,21 @@ final class RequestLedger {
   /** Returns whether a request of this client can be remembered. */
   boolean hasRoomFor(String name) {
     return clients.size() < limits.clients() || clients.containsKey(name);
+  }
+
+  /**
+   * Returns whether the users hold less than they leave free, so that the client of one of them may
+   * have another request remembered. They can thus take half of what the others leave.
+   */
+  synchronized boolean leavesRoom(Predicate<UUID> users, String name, long bytesMax) {
+    long freeClients =
+        clients.containsKey(name) ? Long.MAX_VALUE : limits.clients() - clients.size();
+    long freeBytes = bytesMax - bytes;
+    if (clients.size() < freeClients && bytes < freeBytes) {
+      return true;
+    }
+    RequestShares.Share own = shares.of(users);
+    return own.clients() < freeClients && own.bytes() < freeBytes;
   }
 
   /** Returns the outcome of an earlier request, or null if there was none. */
@@ -182,8 +201,10 @@ final class RequestLedger {
             .with(request, nowMillis, limits.requestsPerClient());
     clients.put(client, after);
     bytes += Footprint.of(after);
+    shares.add(after);
     if (before != null) {
       bytes -= Footprint.of(before);
+      shares.remove(before);
       hash.remove(before);
       before.upTo(after.forgottenUpTo()).forEach(old -> hash.remove(client, old));
     }
@@ -200,6 +221,7 @@ final class RequestLedger {
       throw new IllegalArgumentException("the same client was added twice");
     }
     bytes += Footprint.of(packed);
+    shares.add(packed);
     hash.add(packed);
     client.requests().forEach(request -> hash.add(client.client(), request));
   }

@@ -4,6 +4,7 @@ import io.raftkv.domain.access.Authority;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The rules by which a request that comes again is recognised and answered. */
@@ -16,6 +17,16 @@ public final class Retries {
    */
   public static String clientOf(@Nullable Authority sender, RequestId id) {
     return sender == null ? id.client() : sender.actor().userId() + "/" + id.client();
+  }
+
+  /** Returns the user in a name that {@link #clientOf} has made; null if it has none. */
+  static @Nullable UUID userOf(String client) {
+    int end = client.indexOf('/');
+    try {
+      return end < 0 ? null : UUID.fromString(client.substring(0, end));
+    } catch (IllegalArgumentException _) {
+      return null; // snapshots do not check the form of the id
+    }
   }
 
   /** Returns the answer to a command whose id has had this outcome before. */

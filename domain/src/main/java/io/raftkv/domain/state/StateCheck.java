@@ -41,8 +41,7 @@ public final class StateCheck implements StateSink {
 
   /** Adds a new lease, even after keys. The hash does not depend on the order. */
   void addAtAnyTime(Lease lease) {
-    leases.add(lease);
-    hash.add(lease);
+    hash.add(leases.add(lease));
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.raftkv.domain.access.CredentialDemand;
 import io.raftkv.domain.access.DirectoryEntry;
 import io.raftkv.domain.access.DirectoryHead;
 import io.raftkv.domain.access.DirectoryWatcher;
+import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.RevokedToken;
@@ -181,6 +182,12 @@ final class StateHash implements DirectoryWatcher {
         .putLong(lease.timeToLiveMillis())
         .putLong(lease.grantIndex());
     sha256.update(head.array(), 0, head.position());
+    if (lease.owner() instanceof LeaseOwner(Key root)) {
+      sha256.update((byte) 1);
+      if (root != null) {
+        sha256.update(root.asReadOnlyBuffer());
+      }
+    }
     end();
   }
 

@@ -13,6 +13,7 @@ import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.CommandPolicy;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.ArrayList;
 import java.util.List;
@@ -293,6 +294,11 @@ public final class StateMachine {
     return requests.recall(client, sequence);
   }
 
+  /** Returns whether the users of a root leave enough room to remember the requests of others. */
+  public boolean leavesRoomForRequests(Key root, String client, long bytesMax) {
+    return requests.leavesRoom(user -> root.equals(directory.rootOf(user)), client, bytesMax);
+  }
+
   /** Returns why a client's command would be denied now, or null if it would not. */
   public @Nullable Denial judge(Command command) {
     if (command instanceof Command.SentBy sent) {
@@ -343,6 +349,9 @@ public final class StateMachine {
     }
     return switch (directory.resolve(sent.authority().actor(), nowMillis)) {
       case Resolution.Rejected(Denial why) -> why;
+      case Resolution.Known(Principal caller)
+          when leases().revokesForeign(sent.command(), caller) ->
+          Denial.SCOPE;
       case Resolution.Known(Principal caller) ->
           CommandPolicy.decide(caller, sent.command(), directory, leases()::keys)
                   instanceof Decision.Denied(Denial why)

@@ -7,6 +7,8 @@ import io.raftkv.application.access.FirstAdmin;
 import io.raftkv.application.access.KeyUse;
 import io.raftkv.application.access.RoleService;
 import io.raftkv.application.access.SessionService;
+import io.raftkv.application.access.Stores;
+import io.raftkv.application.access.Tenants;
 import io.raftkv.application.api.AccessControl;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Roles;
@@ -66,13 +68,16 @@ public final class AccessUseCases {
     this.clock = clock;
     NumberedTokens tokens = new NumberedTokens();
     keyUse = new KeyUse(machine::directory, groupCommit);
+    Stores stores = store::forCaller;
+    Tenants tenants = new Tenants(machine, _ -> 0);
     access =
         new AccessService(
             always,
             machine::directory,
             tokens,
             keyUse,
-            store::forCaller,
+            stores.in(() -> machine.territory().map()),
+            tenants,
             readGate,
             hub,
             audit,
@@ -96,7 +101,7 @@ public final class AccessUseCases {
             AuthObserver.NONE,
             Duration.ofHours(1),
             clock);
-    accounts = new AccountService(directory, passwords, keyUse, clock);
+    accounts = new AccountService(directory, passwords, keyUse, tenants, clock);
     roles = new RoleService(directory, clock);
   }
 

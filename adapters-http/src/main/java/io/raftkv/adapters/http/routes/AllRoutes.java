@@ -28,7 +28,10 @@ public final class AllRoutes {
     addLeases(routes);
     addLocks(routes);
     addNode(
-        routes, options, useCases, new NodeRoutes(useCases.node(), useCases.cluster(), metrics));
+        routes,
+        options,
+        useCases,
+        new NodeRoutes(useCases.node(), useCases.cluster(), useCases.shards(), metrics));
     if (options.edge().console()) {
       addConsole(routes, new ConsoleRoutes());
     }

@@ -7,6 +7,7 @@ import io.raftkv.application.api.Cluster.Member;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeInspection;
+import io.raftkv.application.edge.VisibleFigures;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +23,7 @@ final class ClusterRoutes {
 
   void nodes(Call call) {
     call.await(
-        cluster.members(),
+        cluster.members().thenApply(call.admission().figures()::of),
         members ->
             call.json(
                 200,
@@ -73,7 +74,8 @@ final class ClusterRoutes {
   }
 
   void leadership(Call call) {
-    Leadership leadership = cluster.leadership();
+    VisibleFigures figures = call.admission().figures();
+    Leadership leadership = figures.of(cluster.leadership());
     call.json(
         200,
         json -> {
@@ -89,7 +91,7 @@ final class ClusterRoutes {
           json.writeNumberField("last_log_term", leadership.lastLogTerm());
           json.writeNumberField("num_peers", leadership.peers());
           json.writeNumberField("leadership_changes", leadership.leaderChanges());
-          NodeCondition condition = node.condition();
+          NodeCondition condition = figures.of(node.condition());
           if (condition != null) {
             ConditionJson.write(json, condition, call.reachesAllKeys());
           }

@@ -83,7 +83,9 @@ final class LeaseRoutes {
                 200,
                 json -> {
                   json.writeNumberField("deleted", ended.keys());
-                  json.writeNumberField("revision", ended.revision());
+                  json.writeNumberField(
+                      "revision",
+                      call.admission().figures().revisionOfFirstGroup(ended.revision()));
                 }));
   }
 

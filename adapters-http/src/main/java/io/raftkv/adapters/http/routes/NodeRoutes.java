@@ -8,6 +8,7 @@ import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.StoreStatistics;
 import io.undertow.util.Headers;
 import java.io.IOException;
@@ -20,11 +21,13 @@ import java.util.function.Supplier;
 final class NodeRoutes {
   private final NodeInspection node;
   private final Cluster cluster;
+  private final Shards shards;
   private final Supplier<String> metrics;
 
-  NodeRoutes(NodeInspection node, Cluster cluster, Supplier<String> metrics) {
+  NodeRoutes(NodeInspection node, Cluster cluster, Shards shards, Supplier<String> metrics) {
     this.node = node;
     this.cluster = cluster;
+    this.shards = shards;
     this.metrics = metrics;
   }
 
@@ -117,9 +120,12 @@ final class NodeRoutes {
   }
 
   void statistics(Call call) {
-    StoreStatistics statistics = node.statistics();
+    call.await(call.admission().figures().statistics(node, shards), all -> statistics(call, all));
+  }
+
+  private void statistics(Call call, StoreStatistics statistics) {
     StoreStatistics.Cache cache = statistics.cache();
-    Leadership leadership = cluster.leadership();
+    Leadership leadership = call.admission().figures().of(cluster.leadership());
     call.json(
         200,
         json -> {

@@ -10,6 +10,7 @@ import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Shards;
+import io.raftkv.application.edge.VisibleFigures;
 import io.raftkv.application.problem.ClusterProblems;
 import io.undertow.util.Methods;
 import java.io.IOException;
@@ -70,7 +71,8 @@ final class ShardRoutes {
   }
 
   private void list(Call call) {
-    List<Shards.View> all = shards.list();
+    VisibleFigures figures = call.admission().figures();
+    List<Shards.View> all = figures.shards(shards);
     call.json(
         200,
         json -> {
@@ -82,7 +84,7 @@ final class ShardRoutes {
           }
           json.writeEndArray();
           json.writeNumberField("count", all.size());
-          writeHosts(json);
+          writeHosts(json, figures.hosts(shards));
         });
   }
 
@@ -121,9 +123,9 @@ final class ShardRoutes {
     json.writeEndArray();
   }
 
-  private void writeHosts(JsonGenerator json) throws IOException {
+  private static void writeHosts(JsonGenerator json, List<Shards.Host> hosts) throws IOException {
     json.writeArrayFieldStart("nodes");
-    for (Shards.Host node : shards.hosts()) {
+    for (Shards.Host node : hosts) {
       json.writeStartObject();
       json.writeStringField("id", node.id());
       json.writeStringField("zone", node.zone());

@@ -85,6 +85,7 @@ public final class BatchDecoder {
             || inner == BatchEncoder.BY
             || inner == BatchEncoder.CHANGE_ACCESS
             || inner == BatchEncoder.GRANT_LEASE
+            || inner == BatchEncoder.GRANT_OWNED_LEASE
             || inner == BatchEncoder.REVOKE_LEASE
             || inner == BatchEncoder.COMPACT
             || isInternal(inner)
@@ -115,8 +116,7 @@ public final class BatchDecoder {
       case BatchEncoder.NAME_STORE -> checked(() -> new Command.NameStore(in.getLong()));
       case BatchEncoder.FOR_SHARDS -> checked(() -> new Command.ForShards(ShardCodec.step(in)));
       case BatchEncoder.FOR_CLAIMS -> checked(() -> new Command.ForClaims(ClaimCodec.step(in)));
-      case BatchEncoder.GRANT_LEASE ->
-          checked(() -> new Command.GrantLease(in.getLong(), in.getLong()));
+      case BatchEncoder.GRANT_LEASE, BatchEncoder.GRANT_OWNED_LEASE -> checked(() -> grant(tag));
       case BatchEncoder.REVOKE_LEASE -> new Command.RevokeLease(in.getLong());
       case BatchEncoder.END_LEASES -> {
         long term = in.getLong();
@@ -141,6 +141,13 @@ public final class BatchDecoder {
       case BatchEncoder.LEAP_AHEAD -> checked(() -> new Command.LeapAhead(in.getLong()));
       default -> throw malformed("unknown command " + tag);
     };
+  }
+
+  private Command grant(byte tag) {
+    return new Command.GrantLease(
+        in.getLong(),
+        in.getLong(),
+        tag == BatchEncoder.GRANT_LEASE ? null : LeaseOwnerCodec.decode(in));
   }
 
   private Command orderedTxn() throws MalformedBatchException {

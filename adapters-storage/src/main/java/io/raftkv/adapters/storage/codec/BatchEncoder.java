@@ -1,5 +1,6 @@
 package io.raftkv.adapters.storage.codec;
 
+import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
@@ -33,6 +34,7 @@ public final class BatchEncoder {
   static final byte LEAP_AHEAD = 23;
   static final byte FOR_SHARDS = 24;
   static final byte FOR_CLAIMS = 25;
+  static final byte GRANT_OWNED_LEASE = 34;
   static final byte NONE = 0;
   static final byte EXISTS = 1;
   static final byte ABSENT = 2;
@@ -80,7 +82,8 @@ public final class BatchEncoder {
           case Command.NameStore _ -> 8;
           case Command.ForShards(var step) -> ShardCodec.size(step);
           case Command.ForClaims(var step) -> ClaimCodec.size(step);
-          case Command.GrantLease _ -> 16;
+          case Command.GrantLease grant ->
+              16 + (grant.owner() == null ? 0 : LeaseOwnerCodec.size(grant.owner()));
           case Command.RevokeLease _ -> 8;
           case Command.EndLeases end -> 12 + 16 * end.leases().size();
           case Command.DeleteRange delete -> RangeCodec.size(delete.ranges()) + 4 + 8 + 1 + 8;
@@ -145,8 +148,12 @@ public final class BatchEncoder {
       case Command.ChangeAccess access ->
           AccessCodec.encode(access.change(), out.put(CHANGE_ACCESS));
       case Command.Internal own -> encode(own, out);
-      case Command.GrantLease(long id, long timeToLive) ->
-          out.put(GRANT_LEASE).putLong(id).putLong(timeToLive);
+      case Command.GrantLease(long id, long timeToLive, LeaseOwner owner) -> {
+        out.put(owner == null ? GRANT_LEASE : GRANT_OWNED_LEASE).putLong(id).putLong(timeToLive);
+        if (owner != null) {
+          LeaseOwnerCodec.encode(owner, out);
+        }
+      }
       case Command.RevokeLease(long id) -> out.put(REVOKE_LEASE).putLong(id);
       case Command.DeleteRange delete -> {
         RangeCodec.encode(delete.ranges(), out.put(DELETE_RANGE));

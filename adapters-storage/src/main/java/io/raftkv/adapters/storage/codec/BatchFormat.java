@@ -46,6 +46,8 @@ final class BatchFormat {
   private static boolean needsFifth(Command command) {
     return switch (command) {
       case Command.ForShards(ShardStep.KeepLapsed _) -> true;
+      case Command.SentBy by -> needsFifth(by.command());
+      case Command.GrantLease grant -> grant.owner() != null;
       default -> false;
     };
   }

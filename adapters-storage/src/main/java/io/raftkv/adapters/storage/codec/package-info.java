@@ -3,12 +3,13 @@
  * batches; snapshots hold outcomes and the directory.
  *
  * <pre>
- * commandBatch := format:u8 (1 to 4)  proposedAtMillis:i64  count:u32  command*
+ * commandBatch := format:u8 (1 to 5)  proposedAtMillis:i64  count:u32  command*
  * command  := 1 put | 2 delete | 3 batch | 4 setDeadline | 5 expire | 6 once
  *           | 7 by | 8 changeAccess | 9 txn | 10 nameStore   (the number is the command's tag:u8)
  *           | 11 grantLease | 12 revokeLease | 13 endLeases | 14 putLeased   (only in format 2)
  *           | 20 deleteRange | 21 orderedTxn | 22 compact | 23 leapAhead   (only in format 2)
  *           | 24 shardStep   (only in format 4)
+ *           | 34 grantLease owner   (only in format 5)
  * put      := key value deadlineMillis:i64 precondition
  * delete   := key precondition
  * putLeased := put leaseId:u64
@@ -25,6 +26,7 @@
  * credential := 1 keyId | 2 tokenId epoch:u64 | 3 certificate
  * nameStore := storeId:u64, not 0
  * grantLease := leaseId:u64 timeToLiveMillis:u64     revokeLease := leaseId:u64
+ * owner    := 0 (none) | 1 (the users without a root) | 2 key (the users with this root)
  * endLeases := term:u64 count:u32 (leaseId:u64 grantIndex:u64)*
  * changeAccess := 1 createFirstAdmin user hasKey:u8 apiKey? | 2 addUser user | 3 deleteUser userId
  *           | 4 setRole userId role atMillis:i64 | 5 setScope userId scope atMillis:i64
@@ -126,7 +128,7 @@
  * <p>A batch has format 2 only if it uses what version 1.0.0 does not know: a command with a tag
  * above 10, or a comparison of a lease. It has format 3 only if it changes named roles or the
  * demand for credentials, or gives a user a root. It has format 4 only if it has a step of a shard
- * or of a claim.
+ * or of a claim. It has format 5 only if it grants a lease with an owner.
  *
  * <p>All numbers are big-endian. A reader trusts no length: it never allocates more than the bytes
  * that are left to read.

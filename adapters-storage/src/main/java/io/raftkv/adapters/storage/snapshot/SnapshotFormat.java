@@ -48,6 +48,7 @@ final class SnapshotFormat {
   static final byte LEASED_KEYS = 6;
   static final byte FLOOR = 8;
   static final byte SHARDS = 9;
+  static final byte OWNED_LEASES = 18;
   static final byte END = (byte) 255;
 
   /** The size at which a block ends, after the entry that reaches it. */
@@ -98,6 +99,22 @@ final class SnapshotFormat {
   /** Writes the first payload of a version from {@link #VERSION_WITH_LEASES} on. */
   static void putStore(ByteBuffer out, long storeId, boolean restored) {
     out.putLong(storeId).put((byte) (restored ? 1 : 0));
+  }
+
+  /** The number of bytes that {@link #hasShards} needs at most. */
+  static final int START_BYTES = HEADER_BYTES + 2 * (BLOCK_HEADER_BYTES + Long.BYTES + 1);
+
+  /** Returns whether a snapshot that begins with these bytes has entries about shards. */
+  static boolean hasShards(ByteBuffer start) {
+    int version = start.limit() < MAGIC_BYTES + Short.BYTES ? 0 : start.getShort(MAGIC_BYTES);
+    if (version != VERSION) {
+      return version == VERSION_WITH_SHARDS;
+    }
+    int at = HEADER_BYTES + BLOCK_HEADER_BYTES + Long.BYTES + 1; // behind the store's identity
+    if (at < start.limit() && start.get(at) == FLOOR) {
+      at += BLOCK_HEADER_BYTES + Long.BYTES;
+    }
+    return at < start.limit() && start.get(at) == SHARDS;
   }
 
   static boolean hasMagic(ByteBuffer header) {

@@ -3,6 +3,7 @@ package io.raftkv.adapters.storage.snapshot;
 import io.raftkv.adapters.storage.cipher.DamagedFileException;
 import io.raftkv.adapters.storage.codec.DirectoryCodec;
 import io.raftkv.adapters.storage.codec.KeyCodec;
+import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
 import io.raftkv.adapters.storage.codec.ShardEntryCodec;
 import io.raftkv.application.port.NewerFormatException;
@@ -134,12 +135,10 @@ public final class SnapshotReader {
 
   /** Returns whether the snapshot has entries about shards. The stream stays where it is. */
   public static boolean hasShards(BufferedInputStream in) throws IOException {
-    int length = SnapshotFormat.MAGIC_BYTES + Short.BYTES;
-    in.mark(length);
-    ByteBuffer start = ByteBuffer.wrap(in.readNBytes(length));
+    in.mark(SnapshotFormat.START_BYTES);
+    ByteBuffer start = ByteBuffer.wrap(in.readNBytes(SnapshotFormat.START_BYTES));
     in.reset();
-    return start.remaining() == length
-        && start.getShort(SnapshotFormat.MAGIC_BYTES) >= SnapshotFormat.VERSION_WITH_SHARDS;
+    return SnapshotFormat.hasShards(start);
   }
 
   /** Returns whether a file that begins like this may be a snapshot, of any format version. */
@@ -246,11 +245,9 @@ public final class SnapshotReader {
         checkOrder(SnapshotFormat.KEYS, "keys behind the directory or the clients", start);
         parse(payload, start, () -> entry(payload, into, false));
       }
-      case SnapshotFormat.LEASES ->
-          parse(
-              payload,
-              start,
-              () -> into.add(new Lease(payload.getLong(), payload.getLong(), payload.getLong())));
+      case SnapshotFormat.LEASES -> parse(payload, start, () -> into.add(lease(payload, false)));
+      case SnapshotFormat.OWNED_LEASES ->
+          parse(payload, start, () -> into.add(lease(payload, true)));
       case SnapshotFormat.LEASED_KEYS -> {
         checkOrder(SnapshotFormat.KEYS, "keys behind the directory or the clients", start);
         parse(payload, start, () -> entry(payload, into, true));
@@ -290,6 +287,11 @@ public final class SnapshotReader {
     } catch (CloneNotSupportedException e) {
       throw new IllegalStateException("the JDK's SHA-256 can be cloned", e);
     }
+  }
+
+  private static Lease lease(ByteBuffer in, boolean hasOwner) {
+    return new Lease(
+        in.getLong(), in.getLong(), in.getLong(), hasOwner ? LeaseOwnerCodec.decode(in) : null);
   }
 
   private static void entry(ByteBuffer payload, StateSink into, boolean hasLease) {

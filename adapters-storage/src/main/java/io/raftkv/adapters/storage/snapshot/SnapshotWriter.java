@@ -2,6 +2,7 @@ package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.adapters.storage.codec.DirectoryCodec;
 import io.raftkv.adapters.storage.codec.KeyCodec;
+import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
 import io.raftkv.adapters.storage.codec.ShardEntryCodec;
 import io.raftkv.domain.access.DirectoryEntry;
@@ -73,8 +74,9 @@ public final class SnapshotWriter {
       image.shards().forEach(writer::add);
       writer.endBlock(SnapshotFormat.SHARDS);
       writer.beginBlock();
-      image.leases().forEach(writer::add);
-      writer.endBlock(SnapshotFormat.LEASES);
+      byte leases = hasOwners(image) ? SnapshotFormat.OWNED_LEASES : SnapshotFormat.LEASES;
+      image.leases().forEach(lease -> writer.add(lease, leases));
+      writer.endBlock(leases);
       writer.beginBlock();
       image.scan(
           entry -> {
@@ -111,7 +113,7 @@ public final class SnapshotWriter {
 
   /** Returns the least version that has everything in the state, apart from its view. */
   private static int leastVersion(StateSource image) {
-    if (image.shards().contains(new ShardEntry.KeepsLapsed())) {
+    if (hasOwners(image) || image.shards().contains(new ShardEntry.KeepsLapsed())) {
       return SnapshotFormat.VERSION;
     }
     if (!image.shards().isEmpty()) {
@@ -123,6 +125,10 @@ public final class SnapshotWriter {
     return needsLeases(image)
         ? SnapshotFormat.VERSION_WITH_LEASES
         : SnapshotFormat.VERSION_WITHOUT_STORE;
+  }
+
+  private static boolean hasOwners(StateSource image) {
+    return image.leases().stream().anyMatch(lease -> lease.owner() != null);
   }
 
   /** Returns whether the state has something of the version that brought leases. */
@@ -155,10 +161,14 @@ public final class SnapshotWriter {
     endFullBlock(SnapshotFormat.SHARDS);
   }
 
-  private void add(Lease lease) {
-    makeRoom(SnapshotFormat.LEASES, SnapshotFormat.LEASE_BYTES);
+  /** Adds a lease to a block of this type, with its owner if the type has room for it. */
+  private void add(Lease lease, byte type) {
+    makeRoom(type, SnapshotFormat.LEASE_BYTES + LeaseOwnerCodec.size(lease.owner()));
     block.putLong(lease.id()).putLong(lease.timeToLiveMillis()).putLong(lease.grantIndex());
-    endFullBlock(SnapshotFormat.LEASES);
+    if (type == SnapshotFormat.OWNED_LEASES) {
+      LeaseOwnerCodec.encode(lease.owner(), block);
+    }
+    endFullBlock(type);
   }
 
   /** Adds a key to a block of this type, with the key's lease if the type has room for it. */

@@ -14,6 +14,8 @@
  *             since version 6)
  *           | shardEntry*     (type 9, before the keys; only since version 8)
  *           | lease*          (type 5, before the keys; only since version 6)
+ *           | (lease owner)*  (type 18, in place of type 5 if a lease has an owner, which is as in
+ *             the codec package; only since version 9)
  *           | entry*          (type 1, if there are no leases)
  *           | leasedEntry*    (type 6, if there are leases; only since version 6)
  *           | directoryEntry* (type 3, after all keys)
@@ -36,7 +38,7 @@
  * Version 6 is a state that has something that version 1.0.0 does not know: leases, keys of more
  * than 65,535 bytes, outcomes with a number above 15, or a compaction by a command. Version 7 has
  * entries of the directory with a number above 4: named roles, the demand for credentials, or a
- * user with a root. Version 8 has shards.
+ * user with a root. Version 8 has shards. Version 9 has a lease with an owner.
  *
  * <p>A reader checks a block header's checksum before it allocates memory for the payload. In the
  * end it compares the state hash in the header with the hash of the loaded state. So it finds both

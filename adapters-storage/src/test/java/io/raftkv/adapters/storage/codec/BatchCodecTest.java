@@ -12,6 +12,7 @@ import io.raftkv.domain.access.Authority;
 import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.access.CredentialDemand;
 import io.raftkv.domain.access.KeyDigest;
+import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.RevokedToken;
@@ -33,6 +34,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 final class BatchCodecTest {
@@ -66,6 +68,7 @@ final class BatchCodecTest {
     assertEquals(2, format(new Command.Txn(List.of(), List.of(), List.of(leased))));
     assertEquals(2, format(new Command.SentBy(authority(), new Command.Once(id(), leased))));
     assertEquals(2, format(new Command.GrantLease(7, 8)));
+    assertEquals(5, format(new Command.GrantLease(7, 8, LeaseOwner.NO_ROOT)));
     assertEquals(2, format(new Command.RevokeLease(7)));
     assertEquals(2, format(new Command.EndLeases(1, List.of())));
     assertEquals(1, format(new Command.ChangeAccess(new AccessChange.AddUser(user()))));
@@ -115,7 +118,7 @@ final class BatchCodecTest {
     for (int i = random.nextInt(1, 5); i > 0; i--) {
       commands.add(
           switch (random.nextInt(17)) {
-            case 10 -> new Command.GrantLease(lease(), lease());
+            case 10 -> new Command.GrantLease(lease(), lease(), owner());
             case 11 -> new Command.RevokeLease(lease());
             case 12 ->
                 new Command.EndLeases(
@@ -341,6 +344,10 @@ final class BatchCodecTest {
       case 2 -> Scope.rootedAt(key());
       default -> Scope.of(List.of(key(), key()));
     };
+  }
+
+  private @Nullable LeaseOwner owner() {
+    return random.nextBoolean() ? null : new LeaseOwner(scope().root());
   }
 
   private UUID uuid() {

@@ -9,6 +9,7 @@ import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.CredentialDemand;
+import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.Role;
@@ -27,11 +28,14 @@ import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.Move;
 import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.Footprint;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateLoader;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.domain.state.View;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -167,6 +171,39 @@ final class NewestVersionTest {
                 new DiskInputStream(disk.folder("snapshots").openToRead(stored.name()))),
             true);
     assertEquals(machine.directory().entries(), seed.directory().entries());
+  }
+
+  private boolean hasShards(SnapshotFolder.Stored stored) throws IOException {
+    byte[] bytes = Objects.requireNonNull(disk.contents("snapshots").get(stored.name()));
+    return SnapshotReader.hasShards(new BufferedInputStream(new ByteArrayInputStream(bytes)));
+  }
+
+  @Test
+  void ownersOfLeasesSurviveARestartAndARestore() throws Exception {
+    apply(new Command.GrantLease(1, 5_000));
+    assertEquals(6, version(write()));
+    apply(new Command.GrantLease(2, 5_000, LeaseOwner.NO_ROOT));
+    apply(new Command.GrantLease(3, 5_000, new LeaseOwner(Key.of("t/"))));
+    SnapshotFolder.Stored stored = write();
+    assertEquals(9, version(stored));
+    assertFalse(hasShards(stored));
+
+    SnapshotFolder.Adopted seed =
+        folder.adoptSeed(
+            SnapshotReader.Source.of(
+                new DiskInputStream(disk.folder("snapshots").openToRead(stored.name()))),
+            true);
+    StateMachine restored = machine();
+    StateLoader loader = restored.loader();
+    restored.install(loader, folder.load(seed.stored(), loader).view());
+    assertEquals(machine.leases().all(), restored.leases().all());
+    assertEquals(Footprint.LEASE_BYTES, restored.leases().bytesOfRoots(KeyRange.ALL));
+
+    apply(new Command.ForShards(new ShardStep.Add(KeyRange.of(Key.of("m")), Map.of("n1", "h:1"))));
+    assertTrue(hasShards(write()));
+    apply(new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE));
+    apply(new Command.Compact(1));
+    assertTrue(hasShards(write()));
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.raftkv.application.access.AccessService;
 import io.raftkv.application.access.KeyUse;
+import io.raftkv.application.access.Tenants;
 import io.raftkv.application.api.AuthReply;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Credentials;
@@ -90,6 +91,7 @@ final class TokenLifeTest {
         authority -> {
           throw new IllegalStateException("not used by these tests");
         },
+        new Tenants(new StateMachine(new Retention(1, 1), ChangeListener.NONE), _ -> 0),
         new ReadGate(ReadBarrier.ALONE),
         noWatches(),
         AuditLog.NONE,

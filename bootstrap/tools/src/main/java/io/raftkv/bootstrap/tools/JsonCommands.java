@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.tools;
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
@@ -23,6 +24,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Writes commands, and their parts, as fields of JSON objects. */
 final class JsonCommands {
@@ -83,10 +85,11 @@ final class JsonCommands {
       }
       case Command.Txn txn -> txn(txn);
       case Command.Internal own -> own(own);
-      case Command.GrantLease(long id, long timeToLive) -> {
+      case Command.GrantLease(long id, long timeToLive, LeaseOwner owner) -> {
         json.writeStringField("type", "grant_lease");
         lease(id);
         json.writeNumberField("ttl_ms", timeToLive);
+        owner(owner);
       }
       case Command.RevokeLease(long id) -> {
         json.writeStringField("type", "revoke_lease");
@@ -258,6 +261,17 @@ final class JsonCommands {
     }
     if (to != null) {
       bytes(range.toInclusive() ? "to" : "before", to.asReadOnlyBuffer());
+    }
+  }
+
+  /** Writes the owner of a lease. It has the root as its key, unless its users have no root. */
+  void owner(@Nullable LeaseOwner owner) throws IOException {
+    if (owner != null) {
+      json.writeObjectFieldStart("owner");
+      if (owner.root() != null) {
+        key(owner.root());
+      }
+      json.writeEndObject();
     }
   }
 

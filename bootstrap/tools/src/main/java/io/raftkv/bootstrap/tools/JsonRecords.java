@@ -112,6 +112,7 @@ final class JsonRecords implements DumpSink {
           parts.lease(lease.id());
           json.writeNumberField("ttl_ms", lease.timeToLiveMillis());
           json.writeNumberField("granted_at_index", lease.grantIndex());
+          parts.owner(lease.owner());
         });
   }
 

@@ -5,6 +5,7 @@ import io.raftkv.adapters.storage.offline.SnapshotSummary;
 import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
@@ -25,6 +26,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** A printer of records for people: a line for each command, of names and values for grep. */
 final class TextRecords implements DumpSink {
@@ -123,8 +125,8 @@ final class TextRecords implements DumpSink {
           "claim_step step=" + ShardText.kind(step) + " " + ShardText.object(step);
       case Command.ForShards(ShardStep step) ->
           "shard_step step=" + ShardText.kind(step) + " " + ShardText.object(step);
-      case Command.GrantLease(long id, long timeToLive) ->
-          "grant_lease" + lease(id) + " ttl_ms=" + timeToLive;
+      case Command.GrantLease(long id, long timeToLive, LeaseOwner owner) ->
+          "grant_lease" + lease(id) + " ttl_ms=" + timeToLive + owner(owner);
       case Command.RevokeLease(long id) -> "revoke_lease" + lease(id);
       case Command.EndLeases(long term, List<Command.OverdueLease> leases) ->
           "end_leases term="
@@ -224,6 +226,10 @@ final class TextRecords implements DumpSink {
     return Quoted.of(key.asReadOnlyBuffer());
   }
 
+  private static String owner(@Nullable LeaseOwner owner) {
+    return owner == null ? "" : " root=" + (owner.root() == null ? "none" : key(owner.root()));
+  }
+
   private static String key(Key key) {
     return "key=" + Quoted.of(key.asReadOnlyBuffer()) + " key_bytes=" + key.size();
   }
@@ -272,7 +278,8 @@ final class TextRecords implements DumpSink {
             + " ttl_ms="
             + lease.timeToLiveMillis()
             + " granted_at_index="
-            + lease.grantIndex());
+            + lease.grantIndex()
+            + owner(lease.owner()));
   }
 
   @Override

@@ -5,16 +5,11 @@ import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.SnapshotReply;
-import io.raftkv.application.api.StoreStatistics;
-import io.raftkv.application.edge.Tenancy;
 import io.raftkv.application.edge.UseCases;
+import io.raftkv.application.edge.VisibleFigures;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.protocol.etcd.AlarmMember;
 import io.raftkv.protocol.etcd.AlarmRequest;
 import io.raftkv.protocol.etcd.AlarmResponse;
@@ -58,13 +53,13 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
         client,
         heads.atHome(
             ReadConsistency.STALE,
-            caller -> CompletableFuture.completedFuture(status(caller.tenancy()))));
+            caller -> CompletableFuture.completedFuture(status(caller.figures()))));
   }
 
-  private StatusResponse status(Tenancy tenancy) {
-    Leadership leadership = useCases.cluster().leadership();
-    StoreStatistics statistics = useCases.node().statistics();
-    long bytes = Math.max(1, statistics.memoryBytes());
+  private StatusResponse status(VisibleFigures figures) {
+    Leadership leadership = figures.of(useCases.cluster().leadership());
+    VisibleFigures.Memory memory = figures.memory(useCases.node().statistics(), useCases.shards());
+    long bytes = Math.max(1, memory.bytes());
     StatusResponse.Builder status =
         StatusResponse.newBuilder()
             .setHeader(heads.at(useCases.node().revision()))
@@ -72,40 +67,21 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
             .setStorageVersion(JsonServer.API_VERSION)
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
-            .setDbSizeQuota(statistics.quotaBytes())
+            .setDbSizeQuota(memory.quotaBytes())
             .setRaftIndex(shownIndex(leadership.commitIndex()))
             .setRaftTerm(heads.term())
             .setRaftAppliedIndex(shownIndex(leadership.appliedIndex()));
-    Shard own = tenancy.ownShard();
-    if (own != null) {
-      describe(own, tenancy.map(), status);
-    }
     String leader = leadership.leaderId();
     if (leader == null) {
       status.addErrors("etcdserver: no leader");
     } else {
       status.setLeader(Heads.id(leader));
     }
-    NodeCondition condition = useCases.node().condition();
+    NodeCondition condition = figures.of(useCases.node().condition());
     if (condition != null) {
       condition.alarms().forEach(alarm -> status.addErrors(alarm.message()));
     }
     return status.build();
-  }
-
-  /** Sets the size and the quota of a user's own shard. */
-  private void describe(Shard own, ShardMap map, StatusResponse.Builder status) {
-    for (Shards.View view : useCases.shards().list()) {
-      if (view.id() == own.id()) {
-        long bytes = Math.max(1, view.memoryBytes());
-        status.setDbSize(bytes).setDbSizeInUse(bytes);
-      }
-    }
-    for (ShardEntry.Together kept : map.together()) {
-      if (kept.range().equals(own.range()) && kept.quotaBytes() > 0) {
-        status.setDbSizeQuota(kept.quotaBytes());
-      }
-    }
   }
 
   /** Returns an index as etcd counts, whose log begins at 1. Our log begins at 0. */

@@ -1,0 +1,144 @@
+package io.raftkv.application.access;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.LeaseReply;
+import io.raftkv.application.api.Leases;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.rooted.Root;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.state.Lease;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which leases exist for a caller. The lease of another root is answered like a lease that
+ * does not exist.
+ *
+ * <p>A lease may have no owner: it is older than the first root, or a node that knows no owners was
+ * a member at its grant. Such a lease exists for a root unless it has keys and all are elsewhere.
+ *
+ * @param leases the leases with all keys
+ */
+record LeaseAccess(Leases leases, Caller caller, Tenants tenants) {
+  private static final WriteReply NOT_FOUND = new WriteReply.Applied(new Outcome.LeaseNotFound());
+
+  /** Returns whether the caller is kept from no lease, given the keys that it is allowed. */
+  boolean reachesAll(KeyRanges allowed) {
+    return caller.root() == null && allowed.isAll();
+  }
+
+  /** Returns null if the lease exists for the caller; otherwise the reply to its request. */
+  CompletableFuture<@Nullable WriteReply> obstacleToFind(long id, KeyRanges allowed) {
+    return obstacle(id, allowed, KeyRanges.ALL);
+  }
+
+  /** Works as {@link #obstacleToFind}. The caller must also be allowed to change all its keys. */
+  CompletableFuture<@Nullable WriteReply> obstacleToUse(long id) {
+    return obstacle(id, caller.rights().writable(), caller.rights().writable());
+  }
+
+  private CompletableFuture<@Nullable WriteReply> obstacle(
+      long id, KeyRanges allowed, KeyRanges demanded) {
+    if (reachesAll(allowed)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    // The question also lets this node catch up, so that it knows the lease and its owner.
+    return ask(
+        id,
+        demanded,
+        all ->
+            hidden(id, allowed)
+                .thenApply(why -> why != null || all ? why : new WriteReply.Denied(Denial.SCOPE)));
+  }
+
+  private CompletableFuture<@Nullable WriteReply> hidden(long id, KeyRanges allowed) {
+    Lease lease = tenants.lease(id);
+    if (lease == null) {
+      return notFoundIf(true);
+    }
+    if (lease.owner() != null) {
+      return notFoundIf(!lease.owner().admits(caller.root(), allowed));
+    }
+    return caller.root() == null
+        ? notFoundIf(false)
+        : ask(
+            id,
+            below(),
+            allBelow ->
+                allBelow
+                    ? notFoundIf(false)
+                    : ask(id, below().complement(), LeaseAccess::notFoundIf));
+  }
+
+  /** Returns null if the lease belongs on the caller's list, which its group has made. */
+  CompletableFuture<@Nullable WriteReply> obstacleToList(long id) {
+    Lease lease = tenants.lease(id);
+    return caller.root() == null || (lease != null && lease.owner() != null)
+        ? notFoundIf(false)
+        : ask(id, below().complement(), LeaseAccess::notFoundIf);
+  }
+
+  /** Returns the keys below the caller's root; all keys if it has none. */
+  KeyRanges below() {
+    return Root.of(caller.root()).below();
+  }
+
+  private CompletableFuture<@Nullable WriteReply> ask(
+      long id, KeyRanges keys, Function<Boolean, CompletableFuture<@Nullable WriteReply>> hasOnly) {
+    return leases
+        .hasOnly(id, keys)
+        .thenCompose(
+            reply ->
+                switch (reply) {
+                  case LeaseReply.Done<Boolean>(Boolean all) -> hasOnly.apply(all);
+                  case LeaseReply.Failed<Boolean>(WriteReply why) ->
+                      CompletableFuture.completedFuture(why);
+                });
+  }
+
+  private static CompletableFuture<@Nullable WriteReply> notFoundIf(boolean isHidden) {
+    return CompletableFuture.completedFuture(isHidden ? NOT_FOUND : null);
+  }
+
+  static boolean isNotFound(@Nullable WriteReply obstacle) {
+    return NOT_FOUND.equals(obstacle);
+  }
+
+  /**
+   * Sends a write that attaches keys to leases, unless a lease has a key that the caller may not
+   * change. With one key more, such a lease could no longer be renewed or revoked by its owner.
+   *
+   * <p>The state machine answers for leases that do not exist for the caller, because the write may
+   * be a retry, or name them in a list that does not run.
+   */
+  <T> CompletableFuture<T> attach(
+      Stream<Long> ids,
+      Function<MissingLeases, CompletableFuture<T>> write,
+      Function<WriteReply, T> failed) {
+    if (reachesAll(caller.rights().writable())) {
+      return write.apply(new MissingLeases(Set.of()));
+    }
+    Set<Long> missing = new HashSet<>(); // each question follows the answer to the one before
+    CompletableFuture<@Nullable WriteReply> obstacle = CompletableFuture.completedFuture(null);
+    for (long id : ids.distinct().toList()) {
+      obstacle =
+          obstacle.thenCompose(
+              before ->
+                  before != null
+                      ? CompletableFuture.completedFuture(before)
+                      : obstacleToUse(id)
+                          .thenApply(why -> isNotFound(why) && missing.add(id) ? null : why));
+    }
+    return obstacle.thenCompose(
+        found ->
+            found == null
+                ? write.apply(new MissingLeases(missing))
+                : CompletableFuture.completedFuture(failed.apply(found)));
+  }
+}

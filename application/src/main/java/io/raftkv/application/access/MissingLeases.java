@@ -1,0 +1,83 @@
+package io.raftkv.application.access;
+
+import io.raftkv.application.api.OrderedTransaction;
+import io.raftkv.application.api.Transaction;
+import io.raftkv.domain.command.Branches;
+import io.raftkv.domain.command.Command;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+
+/**
+ * The leases that a write names, but that do not exist for its caller. The write gets a random id
+ * in their place. So it cannot reach the lease of another root, even one that is granted under the
+ * same id while the write is under way.
+ */
+record MissingLeases(Set<Long> ids) {
+  private long replaced(long id) {
+    return ids.contains(id) ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : id;
+  }
+
+  Command.Put replacedIn(Command.Put put) {
+    return ids.isEmpty()
+        ? put
+        : new Command.Put(
+            put.key(),
+            put.value(),
+            put.deadlineMillis(),
+            put.precondition(),
+            replaced(put.lease()));
+  }
+
+  List<Command.Change> replacedIn(List<Command.Change> changes) {
+    return ids.isEmpty()
+        ? changes
+        : changes.stream()
+            .map(change -> change instanceof Command.Put put ? replacedIn(put) : change)
+            .toList();
+  }
+
+  Transaction replacedIn(Transaction transaction) {
+    return ids.isEmpty()
+        ? transaction
+        : new Transaction(
+            transaction.comparisons(),
+            transaction.then().stream().map(this::operation).toList(),
+            transaction.otherwise().stream().map(this::operation).toList());
+  }
+
+  OrderedTransaction replacedIn(OrderedTransaction transaction) {
+    return ids.isEmpty()
+        ? transaction
+        : new OrderedTransaction(
+            transaction.conditions(),
+            transaction.then().stream().map(this::operation).toList(),
+            transaction.otherwise().stream().map(this::operation).toList(),
+            transaction.readBytes());
+  }
+
+  private Transaction.Operation operation(Transaction.Operation operation) {
+    return operation instanceof Transaction.Operation.Write(Command.Put put)
+        ? new Transaction.Operation.Write(replacedIn(put))
+        : operation;
+  }
+
+  private OrderedTransaction.Operation operation(OrderedTransaction.Operation operation) {
+    return switch (operation) {
+      case OrderedTransaction.Operation.Write(Branches.Write write) ->
+          new OrderedTransaction.Operation.Write(write(write));
+      case OrderedTransaction.Operation.Nested(OrderedTransaction inner) ->
+          new OrderedTransaction.Operation.Nested(replacedIn(inner));
+      case OrderedTransaction.Operation.Read _ -> operation;
+    };
+  }
+
+  private Branches.Write write(Branches.Write write) {
+    return switch (write) {
+      case Branches.Write.Put(Command.Put put) -> new Branches.Write.Put(replacedIn(put));
+      case Branches.Write.Rewrite(var key, var value, Branches.Lifetime(long deadline, long id)) ->
+          new Branches.Write.Rewrite(key, value, new Branches.Lifetime(deadline, replaced(id)));
+      case Branches.Write.Rewrite _, Branches.Write.Delete _ -> write;
+    };
+  }
+}
