@@ -3,12 +3,10 @@ package io.raftkv.adapters.raft.peer;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.StoredEntries;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.apache.ratis.grpc.server.GroupsService;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -21,29 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerGroups implements GroupsService.Groups {
   private final Map<String, PeerHandler> handlers = new ConcurrentHashMap<>();
-  private final Map<RaftGroupId, Replica> replicas = new ConcurrentHashMap<>();
-
-  /**
-   * The replica of a group on this node.
-   *
-   * @param division the replica itself, within the server
-   * @param waiting ends the appends of leaders that have no answer yet
-   * @param order held while the replica takes a message that may change its log. Ratis checks the
-   *     sender's term first and adds the entries later. Without the lock, those of a former leader
-   *     could come after those of its successor
-   */
-  record Replica(
-      RaftServer server,
-      RaftServer.Division division,
-      StoredEntries stored,
-      PeerHandler handler,
-      Set<Runnable> waiting,
-      ReentrantLock order) {
-    /** Ends all appends, since Ratis gives no answer to a heartbeat that a closed server gets. */
-    private void close() {
-      waiting.forEach(Runnable::run);
-    }
-  }
+  private final Map<RaftGroupId, GuardedReplica> replicas = new ConcurrentHashMap<>();
 
   /** Creates an object without groups. */
   public PeerGroups() {}
@@ -61,7 +37,7 @@ public final class PeerGroups implements GroupsService.Groups {
     close(replica -> replica.handler().equals(handler));
   }
 
-  private void close(Predicate<Replica> which) {
+  private void close(Predicate<GuardedReplica> which) {
     replicas
         .values()
         .removeIf(
@@ -74,24 +50,21 @@ public final class PeerGroups implements GroupsService.Groups {
             });
   }
 
-  /** Passes Raft's messages for the cluster to this replica of the group from now on. */
+  /**
+   * Passes Raft's messages for the cluster to this replica of the group from now on.
+   *
+   * @param flushIndex returns the index up to which the disk has the log's present entries
+   */
   public void open(
       String name,
       RaftGroupId cluster,
       RaftServer server,
       RaftServer.Division division,
-      StoredEntries stored) {
+      StoredEntries stored,
+      LongSupplier flushIndex) {
     PeerHandler handler = handlers.get(name);
     if (handler != null) {
-      replicas.put(
-          cluster,
-          new Replica(
-              server,
-              division,
-              stored,
-              handler,
-              ConcurrentHashMap.newKeySet(),
-              new ReentrantLock()));
+      replicas.put(cluster, new GuardedReplica(server, division, stored, flushIndex, handler));
     }
   }
 
@@ -100,7 +73,8 @@ public final class PeerGroups implements GroupsService.Groups {
     close(replica -> replica.server().equals(server));
   }
 
-  @Nullable Replica replica(RaftGroupId cluster) {
+  @Override
+  public GroupsService.@Nullable Replica replica(RaftGroupId cluster) {
     return replicas.get(cluster);
   }
 
@@ -109,36 +83,8 @@ public final class PeerGroups implements GroupsService.Groups {
   }
 
   @Override
-  public @Nullable RaftServer server(RaftGroupId cluster) {
-    Replica replica = replicas.get(cluster);
-    return replica == null ? null : replica.server();
-  }
-
-  @Override
-  public @Nullable AppendEntriesRequestProto toStore(
-      RaftGroupId cluster, AppendEntriesRequestProto request) {
-    Replica replica = replicas.get(cluster);
-    return replica == null ? null : replica.stored().toStore(request);
-  }
-
-  @Override
-  public void inOrder(RaftGroupId cluster, Runnable message) {
-    Replica replica = replicas.get(cluster);
-    if (replica == null) {
-      message.run();
-      return;
-    }
-    replica.order().lock();
-    try {
-      message.run();
-    } finally {
-      replica.order().unlock();
-    }
-  }
-
-  @Override
   public @Nullable String objectionToVote(RaftGroupId cluster, TermIndex end) {
-    Replica replica = replicas.get(cluster);
+    GuardedReplica replica = replicas.get(cluster);
     return replica == null
         ? null
         : replica.handler().objectionToVote(new LogPosition(end.getTerm(), end.getIndex()));

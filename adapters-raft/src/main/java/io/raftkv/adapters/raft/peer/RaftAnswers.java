@@ -3,9 +3,9 @@ package io.raftkv.adapters.raft.peer;
 import io.raftkv.adapters.raft.link.Answers;
 import io.raftkv.adapters.raft.link.Frame;
 import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.apache.ratis.grpc.server.GroupsService;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -13,11 +13,9 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
-import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Passes Raft's messages of other nodes on to the replica of their group. Safe for any thread. */
@@ -40,7 +38,7 @@ final class RaftAnswers {
         var request = MessageKinds.parse(RequestVoteRequestProto.parser(), question.payload());
         RaftRpcRequestProto header = request.getServerRequest();
         if (!isRefused(header, request.getCandidateLastEntry(), answers)) {
-          answer(header, answers, replica -> replica.server().requestVote(request));
+          answer(header, answers, replica -> replica.requestVote(request));
         }
       }
       case MessageKinds.ELECTION -> {
@@ -48,18 +46,12 @@ final class RaftAnswers {
             MessageKinds.parse(StartLeaderElectionRequestProto.parser(), question.payload());
         RaftRpcRequestProto header = request.getServerRequest();
         if (!isRefused(header, request.getLeaderLastEntry(), answers)) {
-          answer(
-              header,
-              answers,
-              replica -> inOrder(replica, () -> replica.server().startLeaderElection(request)));
+          answer(header, answers, replica -> replica.startLeaderElection(request));
         }
       }
       case MessageKinds.INSTALL -> {
         var request = MessageKinds.parse(InstallSnapshotRequestProto.parser(), question.payload());
-        answer(
-            request.getServerRequest(),
-            answers,
-            replica -> inOrder(replica, () -> replica.server().installSnapshot(request)));
+        answer(request.getServerRequest(), answers, replica -> replica.installSnapshot(request));
       }
       default -> {
         return false;
@@ -70,21 +62,11 @@ final class RaftAnswers {
 
   /** A question to the replica that blocks until the answer. */
   private interface Call {
-    MessageLite to(PeerGroups.Replica replica) throws IOException;
-  }
-
-  private static <T> T inOrder(PeerGroups.Replica replica, CheckedSupplier<T, IOException> message)
-      throws IOException {
-    replica.order().lock();
-    try {
-      return message.get();
-    } finally {
-      replica.order().unlock();
-    }
+    MessageLite to(GroupsService.Replica replica) throws IOException;
   }
 
   private void answer(RaftRpcRequestProto header, Answers answers, Call call) {
-    PeerGroups.Replica replica = find(header, answers);
+    GroupsService.Replica replica = find(header, answers);
     if (replica != null) {
       try {
         answers.answer(MessageKinds.of(call.to(replica)));
@@ -96,48 +78,28 @@ final class RaftAnswers {
   }
 
   private void append(AppendEntriesRequestProto request, Answers answers) {
-    PeerGroups.Replica replica = find(request.getServerRequest(), answers);
+    GroupsService.Replica replica = find(request.getServerRequest(), answers);
     if (replica == null) {
       return;
     }
-    CompletableFuture<MessageLite> reply = new CompletableFuture<>();
-    Runnable end =
-        () -> reply.completeExceptionally(new IllegalStateException("the group restarts"));
-    replica.waiting().add(end);
     var _ =
-        reply.whenComplete(
-            (answer, fault) -> {
-              replica.waiting().remove(end);
-              if (answer == null) {
-                answers.refuse(fault == null ? "no answer" : String.valueOf(fault.getMessage()));
-              } else {
-                answers.answer(MessageKinds.of(answer));
-              }
-            });
-    try {
-      // Ask the division itself: the server's own method would block another thread meanwhile.
-      var division = (RaftServerAsynchronousProtocol) replica.division();
-      AppendEntriesRequestProto stored = replica.stored().toStore(request);
-      var _ =
-          inOrder(replica, () -> division.appendEntriesAsync(stored))
-              .whenComplete(
-                  (answer, fault) -> {
-                    if (answer == null) {
-                      reply.completeExceptionally(
-                          fault == null ? new IllegalStateException("no answer") : fault);
-                    } else {
-                      reply.complete(answer);
-                    }
-                  });
-    } catch (IOException | RuntimeException e) {
-      reply.completeExceptionally(e);
-    }
+        replica
+            .appendEntriesAsync(request)
+            .whenComplete(
+                (answer, fault) -> {
+                  if (answer == null) {
+                    answers.refuse(
+                        fault == null ? "no answer" : String.valueOf(fault.getMessage()));
+                  } else {
+                    answers.answer(MessageKinds.of(answer));
+                  }
+                });
   }
 
   /** Returns the replica of the request's group; null after the request was refused. */
-  private PeerGroups.@Nullable Replica find(RaftRpcRequestProto header, Answers answers) {
+  private GroupsService.@Nullable Replica find(RaftRpcRequestProto header, Answers answers) {
     RaftGroupId group = ProtoUtils.toRaftGroupId(header.getRaftGroupId());
-    PeerGroups.Replica replica = groups.replica(group);
+    GroupsService.Replica replica = groups.replica(group);
     if (replica == null) {
       answers.refuse("this node takes no part in " + group + " now");
     }

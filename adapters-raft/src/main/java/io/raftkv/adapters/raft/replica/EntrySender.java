@@ -64,6 +64,10 @@ final class EntrySender extends LogAppenderBase {
   private final Map<Long, Request> underWay = new HashMap<>(); // guarded by lock
   private int entriesUnderWay; // the number of requests with entries; guarded by lock
   private @Nullable PeerLine line; // guarded by lock
+
+  /** The time since which entries have been under way without any answer. Guarded by lock. */
+  private Timestamp unansweredSince = Timestamp.currentTime();
+
   private volatile boolean keepsUp;
   private volatile boolean dozes;
 
@@ -131,6 +135,7 @@ final class EntrySender extends LogAppenderBase {
   public void run() throws IOException, InterruptedException {
     try {
       while (isRunning()) {
+        forgetOverdueRequests();
         if (shouldSendAppendEntries() || lacksCommit()) {
           boolean onlyHeartbeat = asksToInstall();
           synchronized (lock) {
@@ -176,7 +181,9 @@ final class EntrySender extends LogAppenderBase {
     long first = entries == 0 ? RaftLog.INVALID_LOG_INDEX : request.getEntries(0).getIndex();
     if (entries > 0) {
       getFollower().increaseNextIndex(first + entries);
-      entriesUnderWay++;
+      if (entriesUnderWay++ == 0) {
+        unansweredSince = Timestamp.currentTime();
+      }
     }
     underWay.put(callId, new Request(first, Timestamp.currentTime()));
     getFollower().updateLastRpcSendTime(entries == 0);
@@ -203,6 +210,24 @@ final class EntrySender extends LogAppenderBase {
     }
   }
 
+  /**
+   * Sends entries again whose answer is overdue although the connection works. Ratis drops some
+   * appends without an answer, for example when it installs a snapshot.
+   */
+  private void forgetOverdueRequests() {
+    long deadline = transport.deadline().toMillis();
+    synchronized (lock) {
+      if (entriesUnderWay == 0) {
+        return;
+      }
+      if (line == null || !line.isFlowing()) {
+        unansweredSince = Timestamp.currentTime(); // the follower has not got everything yet
+      } else if (unansweredSince.elapsedTimeMs() > deadline) {
+        forgetRequests();
+      }
+    }
+  }
+
   private void clear() {
     underWay.clear();
     entriesUnderWay = 0;
@@ -213,6 +238,7 @@ final class EntrySender extends LogAppenderBase {
     Request request = underWay.remove(callId);
     if (request != null && request.hasEntries()) {
       entriesUnderWay--;
+      unansweredSince = Timestamp.currentTime();
     }
     return request;
   }
@@ -254,10 +280,10 @@ final class EntrySender extends LogAppenderBase {
 
   private void failed(long callId, Throwable fault) {
     synchronized (lock) {
-      if (end(callId) == null) {
+      if (!underWay.containsKey(callId)) {
         return; // it is sent again already
       }
-      forgetRequests();
+      forgetRequests(); // with the failed one, whose entries may be the first to be sent again
     }
     LOG.debug("{}: the follower gave no answer", this, fault);
     getFollower().getErrorState().updateErrorCount(true);

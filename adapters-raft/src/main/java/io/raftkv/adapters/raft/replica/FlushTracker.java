@@ -6,6 +6,7 @@ import io.raftkv.application.port.SyncObserver;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
@@ -24,6 +25,9 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
   private final SyncObserver observer;
   private long flushing = -1; // confined to the log's thread
   private volatile long truncatedTo = -1;
+  private final AtomicLong truncationsAsked = new AtomicLong();
+  private long truncationsBegun; // confined to the log's thread
+  private volatile long truncationsDone;
   private boolean failed; // confined to the log's thread
   private volatile boolean closed;
 
@@ -43,6 +47,7 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
   @Override
   public CompletableFuture<Void> flush(long logIndex) {
     flushing = logIndex;
+    truncationsDone = truncationsBegun; // the entries that replace the old ones are flushed next
     return CompletableFuture.completedFuture(null);
   }
 
@@ -50,12 +55,22 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
   @Override
   public CompletableFuture<Void> truncate(long logIndex) {
     truncatedTo = logIndex - 1;
+    truncationsAsked.incrementAndGet();
     return CompletableFuture.completedFuture(null);
   }
 
   @Override
   public void truncating() {
+    truncationsBegun++;
     write(truncatedTo);
+  }
+
+  /**
+   * Returns whether the files may still hold entries that were replaced in memory. Ratis's flush
+   * index counts those entries until the files are cut, as if their replacements were on disk.
+   */
+  boolean isTruncating() {
+    return truncationsDone < truncationsAsked.get();
   }
 
   @Override

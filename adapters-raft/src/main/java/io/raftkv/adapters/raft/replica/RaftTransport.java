@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -42,11 +43,22 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
   private final ReplicaNetwork network;
   private final StoredEntries stored;
   private final Duration deadline;
+  private final BooleanSupplier isTruncating;
 
   /** The addresses of the members, as their newest configuration names them. */
   private final Map<RaftPeerId, String> addresses = new ConcurrentHashMap<>();
 
-  RaftTransport(ReplicaNetwork network, StoredEntries stored, RaftProperties properties) {
+  /**
+   * Creates the transport of one replica.
+   *
+   * @param isTruncating returns whether the log's files still hold entries that were replaced
+   */
+  RaftTransport(
+      ReplicaNetwork network,
+      StoredEntries stored,
+      RaftProperties properties,
+      BooleanSupplier isTruncating) {
+    this.isTruncating = isTruncating;
     this.stored = stored;
     this.network = network;
     deadline =
@@ -106,6 +118,10 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    if (isTruncating.getAsBoolean()) {
+      // As the leader, this node would count its own disk for entries that are not on it.
+      throw new IOException("this node asks for no votes until its disk has cut off old entries");
+    }
     return await(lineOf(request.getServerRequest()).requestVote(request, deadline));
   }
 

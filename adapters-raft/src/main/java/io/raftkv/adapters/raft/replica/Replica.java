@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.apache.ratis.conf.Parameters;
@@ -31,6 +32,7 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Followers;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ public final class Replica implements Closeable {
   private final ReplicaNetwork network;
   private final BatchCipher cipher;
   private final OpenProposals proposals;
+  private final ReplicaStateMachine stateMachine;
   private final ClientId clientId = ClientId.randomId();
   private final Proposer proposer = new Proposer(clientId);
   private final AtomicLong callIds = new AtomicLong();
@@ -57,7 +60,12 @@ public final class Replica implements Closeable {
   private record CachedMembers(RaftConfiguration configuration, Members members) {}
 
   private Replica(
-      RaftServer server, ReplicaNetwork network, BatchCipher cipher, OpenProposals proposals) {
+      RaftServer server,
+      ReplicaNetwork network,
+      BatchCipher cipher,
+      OpenProposals proposals,
+      ReplicaStateMachine stateMachine) {
+    this.stateMachine = stateMachine;
     this.cipher = cipher;
     this.server = server;
     this.network = network;
@@ -86,7 +94,8 @@ public final class Replica implements Closeable {
     RaftProperties properties = RatisSettings.of(options, mayLead);
     Parameters parameters = new Parameters();
     GivenRpc.use(
-        new RaftTransport(network, new StoredEntries(ports.cipher()), properties),
+        new RaftTransport(
+            network, new StoredEntries(ports.cipher()), properties, stateMachine::isTruncating),
         properties,
         parameters);
     RaftServer.Builder builder =
@@ -103,7 +112,7 @@ public final class Replica implements Closeable {
     boolean started = false;
     try {
       server.start();
-      Replica replica = new Replica(server, network, ports.cipher(), proposals);
+      Replica replica = new Replica(server, network, ports.cipher(), proposals, stateMachine);
       if (recovered != null) {
         replica.serve(RaftGroupId.valueOf(recovered));
       }
@@ -122,7 +131,12 @@ public final class Replica implements Closeable {
   private void serve(RaftGroupId group) throws IOException {
     RaftServer.Division open = server.getDivision(group);
     division = open;
-    network.groups().open(network.group(), group, server, open, new StoredEntries(cipher));
+    RaftLog log = open.getRaftLog();
+    LongSupplier flushIndex =
+        () -> stateMachine.isTruncating() ? RaftLog.INVALID_LOG_INDEX : log.getFlushIndex();
+    network
+        .groups()
+        .open(network.group(), group, server, open, new StoredEntries(cipher), flushIndex);
   }
 
   /**

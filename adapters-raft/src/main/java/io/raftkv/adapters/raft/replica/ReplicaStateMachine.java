@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.log.LogSync;
 import io.raftkv.adapters.raft.log.VoteLimit;
 import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.BatchCodec;
@@ -80,6 +81,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         .startAndTransition(
             () -> {
               super.initialize(server, groupId, storage);
+              LogSync.syncOpenSegment(storage.getStorageDir().getCurrentDir().toPath());
               FlushTracker tracker =
                   new FlushTracker(
                       FlushMark.create(
@@ -97,6 +99,12 @@ final class ReplicaStateMachine extends BaseStateMachine {
   public DataApi data() {
     FlushTracker tracker = flushes;
     return tracker == null ? DataApi.DEFAULT : tracker;
+  }
+
+  /** Returns whether Ratis's flush index may count entries that the log no longer has. */
+  boolean isTruncating() {
+    FlushTracker tracker = flushes;
+    return tracker != null && tracker.isTruncating();
   }
 
   @Override

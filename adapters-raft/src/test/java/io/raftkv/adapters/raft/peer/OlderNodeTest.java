@@ -9,6 +9,7 @@ import static org.mockito.ArgumentMatchers.argThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
+import static org.mockito.Mockito.withSettings;
 
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.StoredEntries;
@@ -36,7 +37,9 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -56,6 +59,10 @@ final class OlderNodeTest {
 
   private final PeerGroups groups = new PeerGroups();
   private final RaftServer ratis = mock(RaftServer.class);
+  private final RaftServer.Division division =
+      mock(
+          RaftServer.Division.class,
+          withSettings().extraInterfaces(RaftServerAsynchronousProtocol.class));
   private @Nullable Server older;
 
   private static final class Handler implements PeerHandler {
@@ -77,8 +84,10 @@ final class OlderNodeTest {
 
   private String start(@Nullable PeerSecurity security) throws IOException {
     when(ratis.getId()).thenReturn(RaftPeerId.valueOf("n1"));
+    when(division.getInfo()).thenReturn(mock(DivisionInfo.class));
     groups.add("", new Handler());
-    groups.open("", RaftGroupId.valueOf(CLUSTER), ratis, mock(), new StoredEntries(CIPHER));
+    groups.open(
+        "", RaftGroupId.valueOf(CLUSTER), ratis, division, new StoredEntries(CIPHER), () -> 3);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new GroupsService(groups))
@@ -141,7 +150,8 @@ final class OlderNodeTest {
             .setServerReply(RaftRpcReplyProto.newBuilder().setCallId(7))
             .setMatchIndex(3)
             .build();
-    when(ratis.appendEntriesAsync(any())).thenReturn(CompletableFuture.completedFuture(reply));
+    var appends = (RaftServerAsynchronousProtocol) division;
+    when(appends.appendEntriesAsync(any())).thenReturn(CompletableFuture.completedFuture(reply));
     CompletableFuture<AppendEntriesReplyProto> appended = new CompletableFuture<>();
     line.append(
         AppendEntriesRequestProto.newBuilder()
@@ -157,6 +167,6 @@ final class OlderNodeTest {
         });
     assertEquals(reply, appended.get());
     LogEntryProto stored = entry(CIPHER.encrypt(ByteBuffer.allocate(3)));
-    verify(ratis).appendEntriesAsync(argThat(got -> got.getEntries(0).equals(stored)));
+    verify(appends).appendEntriesAsync(argThat(got -> got.getEntries(0).equals(stored)));
   }
 }

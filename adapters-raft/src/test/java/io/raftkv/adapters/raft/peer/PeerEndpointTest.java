@@ -55,7 +55,12 @@ final class PeerEndpointTest {
   PeerEndpointTest() throws IOException {
     groups.add("", new Echo());
     groups.open(
-        "", RaftGroupId.valueOf(CLUSTER), ratis, mock(), new StoredEntries(InvertingCipher.NONE));
+        "",
+        RaftGroupId.valueOf(CLUSTER),
+        ratis,
+        mock(),
+        new StoredEntries(InvertingCipher.NONE),
+        () -> 0);
     nodes.serve(groups, null);
     channel = NettyChannelBuilder.forTarget(nodes.address()).usePlaintext().build();
   }

@@ -1,5 +1,9 @@
 package org.apache.ratis.grpc.server;
 
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -14,6 +18,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -22,27 +27,42 @@ import org.apache.ratis.util.ProtoUtils;
 
 /**
  * The service by which nodes send each other Raft's messages. It passes each message on to the
- * server of its group. Ratis's own service knows one server, which holds all groups.
+ * replica of its group. Ratis's own service knows one server, which holds all groups.
  */
 public final class GroupsService extends RaftServerProtocolServiceImplBase {
   private final Groups groups;
 
   /** The groups of this node. Safe for use by several threads. */
   public interface Groups {
-    /** Returns the server of the group; null if this node has none. */
-    RaftServer server(RaftGroupId group);
+    /** Returns the replica of the group; null if this node has none. */
+    Replica replica(RaftGroupId group);
 
     /**
      * Returns why a candidate of the group whose log ends there gets no vote of this node; null if
      * it may get one.
      */
     String objectionToVote(RaftGroupId group, TermIndex end);
+  }
 
-    /** Returns the request with its entries as this node stores them; null without the group. */
-    AppendEntriesRequestProto toStore(RaftGroupId group, AppendEntriesRequestProto request);
+  /** The replica of one group, with those methods of Ratis's server that other nodes may call. */
+  public interface Replica {
+    /** Returns the name of this node. */
+    RaftPeerId getId();
 
-    /** Passes on a message that may change the group's log, while no other such message is. */
-    void inOrder(RaftGroupId group, Runnable message);
+    /** Answers a candidate. Blocks. */
+    RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException;
+
+    /** Stands for election, since the leader asks for that. Blocks. */
+    StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+        throws IOException;
+
+    /** Takes the leader's notice that this replica needs a snapshot. Blocks. */
+    InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+        throws IOException;
+
+    /** Takes entries or a heartbeat. Does not wait for the disk. */
+    CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(
+        AppendEntriesRequestProto request);
   }
 
   /** Creates the service for these groups. */
@@ -50,21 +70,37 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
     this.groups = groups;
   }
 
-  /** Returns the server of the request's group; null after the request was refused. */
-  private RaftServer find(RaftRpcRequestProto request, StreamObserver<?> answers) {
+  /** Returns the replica of the request's group; null after the request was refused. */
+  private Replica find(RaftRpcRequestProto request, StreamObserver<?> answers) {
     RaftGroupId group = ProtoUtils.toRaftGroupId(request.getRaftGroupId());
-    RaftServer server = groups.server(group);
-    if (server == null) {
+    Replica replica = groups.replica(group);
+    if (replica == null) {
       answers.onError(
           Status.UNAVAILABLE
               .withDescription("this node takes no part in " + group + " now")
               .asRuntimeException());
     }
-    return server;
+    return replica;
   }
 
-  private static GrpcServerProtocolService serviceOf(RaftServer server) {
-    return new GrpcServerProtocolService(server::getId, server);
+  /** Returns Ratis's service for the replica. That service accepts only a whole server. */
+  private static GrpcServerProtocolService serviceOf(Replica replica) {
+    InvocationHandler calls =
+        (proxy, method, arguments) ->
+            switch (method.getName()) {
+              case "requestVote" -> replica.requestVote((RequestVoteRequestProto) arguments[0]);
+              case "startLeaderElection" ->
+                  replica.startLeaderElection((StartLeaderElectionRequestProto) arguments[0]);
+              case "installSnapshot" ->
+                  replica.installSnapshot((InstallSnapshotRequestProto) arguments[0]);
+              case "appendEntriesAsync" ->
+                  replica.appendEntriesAsync((AppendEntriesRequestProto) arguments[0]);
+              default -> throw new UnsupportedOperationException(method.getName());
+            };
+    Object server =
+        Proxy.newProxyInstance(
+            RaftServer.class.getClassLoader(), new Class<?>[] {RaftServer.class}, calls);
+    return new GrpcServerProtocolService(replica::getId, (RaftServer) server);
   }
 
   /** Refuses the request if its candidate must not get this node's vote, and returns whether. */
@@ -87,9 +123,9 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
     if (isRefused(header, request.getCandidateLastEntry(), answers)) {
       return;
     }
-    RaftServer server = find(header, answers);
-    if (server != null) {
-      serviceOf(server).requestVote(request, answers);
+    Replica replica = find(header, answers);
+    if (replica != null) {
+      serviceOf(replica).requestVote(request, answers);
     }
   }
 
@@ -102,11 +138,9 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
     if (isRefused(header, request.getLeaderLastEntry(), answers)) {
       return;
     }
-    RaftServer server = find(header, answers);
-    if (server != null) {
-      groups.inOrder(
-          ProtoUtils.toRaftGroupId(header.getRaftGroupId()),
-          () -> serviceOf(server).startLeaderElection(request, answers));
+    Replica replica = find(header, answers);
+    if (replica != null) {
+      serviceOf(replica).startLeaderElection(request, answers);
     }
   }
 
@@ -116,7 +150,6 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
     return new Requests<>(
         AppendEntriesRequestProto::getServerRequest,
         GrpcServerProtocolService::appendEntries,
-        groups::toStore,
         answers);
   }
 
@@ -126,30 +159,26 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
     return new Requests<>(
         InstallSnapshotRequestProto::getServerRequest,
         GrpcServerProtocolService::installSnapshot,
-        (group, request) -> request,
         answers);
   }
 
   /**
-   * A stream of requests for the group of the first one. The stream ends with the server that it
+   * A stream of requests for the group of the first one. The stream ends with the replica that it
    * was opened for, since Ratis gives no answer to a heartbeat that a closed server gets. For one
    * thread.
    */
   private final class Requests<Q, A> implements StreamObserver<Q> {
     private final Function<Q, RaftRpcRequestProto> header;
     private final BiFunction<GrpcServerProtocolService, StreamObserver<A>, StreamObserver<Q>> open;
-    private final BiFunction<RaftGroupId, Q, Q> toStore;
     private final StreamObserver<A> answers;
-    private RaftServer server;
+    private Replica replica;
     private StreamObserver<Q> requests;
     private boolean ended;
 
     Requests(
         Function<Q, RaftRpcRequestProto> header,
         BiFunction<GrpcServerProtocolService, StreamObserver<A>, StreamObserver<Q>> open,
-        BiFunction<RaftGroupId, Q, Q> toStore,
         StreamObserver<A> answers) {
-      this.toStore = toStore;
       this.header = header;
       this.open = open;
       this.answers = answers;
@@ -160,22 +189,17 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
       if (ended) {
         return;
       }
-      RaftServer present = find(header.apply(request), answers);
-      if (present != null && server == null) {
-        server = present;
-        requests = open.apply(serviceOf(server), answers);
-      } else if (present != null && present != server) {
+      Replica present = find(header.apply(request), answers);
+      if (present != null && replica == null) {
+        replica = present;
+        requests = open.apply(serviceOf(replica), answers);
+      } else if (present != null && present != replica) {
         answers.onError(
             Status.UNAVAILABLE.withDescription("the group was restarted").asRuntimeException());
       }
-      ended = present == null || present != server;
+      ended = present == null || present != replica;
       if (!ended) {
-        RaftGroupId group = ProtoUtils.toRaftGroupId(header.apply(request).getRaftGroupId());
-        Q stored = toStore.apply(group, request);
-        if (stored
-            != null) { // else the group has just closed, and the next request ends the stream
-          groups.inOrder(group, () -> requests.onNext(stored));
-        }
+        requests.onNext(request);
       } else if (requests != null) {
         requests.onError(Status.CANCELLED.asRuntimeException()); // so that no more answers come
       }

@@ -1,0 +1,60 @@
+package io.raftkv.adapters.raft.replica;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.adapters.raft.peer.PeerGroups;
+import io.raftkv.testkit.keys.InvertingCipher;
+import java.io.IOException;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.junit.jupiter.api.Test;
+
+/** Ratis's flush index is too high from a truncation in memory until the files are cut, too. */
+final class FlushTrackerTest {
+  private final RaftStorageMetadataFile vote = mock(RaftStorageMetadataFile.class);
+  private final FlushTracker tracker = new FlushTracker(mock(), vote, mock());
+
+  FlushTrackerTest() throws IOException {
+    when(vote.getMetadata()).thenReturn(RaftStorageMetadata.getDefault());
+  }
+
+  @Test
+  void aTruncationLastsUntilTheDiskHasDoneTheLastOne() {
+    assertFalse(tracker.isTruncating());
+    var _ = tracker.truncate(8);
+    var _ = tracker.flush(10); // of the old entries, which were queued before
+    assertTrue(tracker.isTruncating());
+    tracker.truncating();
+    assertTrue(tracker.isTruncating());
+
+    var _ = tracker.truncate(6);
+    var _ = tracker.flush(8);
+    assertTrue(tracker.isTruncating());
+    tracker.truncating();
+    var _ = tracker.flush(6);
+    assertFalse(tracker.isTruncating());
+  }
+
+  @Test
+  void aNodeAsksForNoVotesDuringATruncation() {
+    RaftTransport transport =
+        new RaftTransport(
+            new ReplicaNetwork("n1:1", "", new PeerGroups(), mock()),
+            new StoredEntries(InvertingCipher.NONE),
+            new RaftProperties(),
+            tracker::isTruncating);
+    var _ = tracker.truncate(8);
+    IOException refused =
+        assertThrows(
+            IOException.class,
+            () -> transport.requestVote(RequestVoteRequestProto.getDefaultInstance()));
+    assertTrue(String.valueOf(refused.getMessage()).contains("asks for no votes"));
+  }
+}
