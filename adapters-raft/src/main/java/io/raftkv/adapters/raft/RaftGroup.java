@@ -323,12 +323,12 @@ public final class RaftGroup implements ReplicatedLog, Replication {
 
   @Override
   public CompletableFuture<AppendReply> append(CommandBatch batch) {
-    return log.append(batch, List.of());
+    return append(batch, List.of());
   }
 
   @Override
   public CompletableFuture<AppendReply> append(CommandBatch batch, List<RequestTrace> traces) {
-    return log.append(batch, traces);
+    return log.append(batch, traces).thenApply(barrier::acknowledge);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.replica.AppliedIndex;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.AppendReply;
 import io.raftkv.application.port.ReadBarrier;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ final class ReadIndexBarrier implements ReadBarrier {
 
   private static final Duration REMINDER_PAUSE_MAX = Duration.ofMillis(100);
 
+  private static final CompletableFuture<Reached> FRESH =
+      CompletableFuture.completedFuture(new Reached(null));
+
   private final Identity identity;
   private final Serving serving;
   private final CurrentReplica current;
@@ -59,6 +64,15 @@ final class ReadIndexBarrier implements ReadBarrier {
    * replaced, and the next question goes to the new one.
    */
   private final Duration leaderTimeout;
+
+  /** The last entry whose outcome this node has passed on. A follower may apply it later. */
+  private final AtomicLong acknowledged = new AtomicLong();
+
+  /**
+   * Whether a read has passed since the start. Until then the state may lack what the node showed
+   * before: the node stores no commit index, and may have acknowledged entries that it never got.
+   */
+  private volatile boolean caughtUp;
 
   private final Object lock = new Object();
   private List<Waiter> waiting = new ArrayList<>(); // guarded by lock
@@ -116,6 +130,32 @@ final class ReadIndexBarrier implements ReadBarrier {
       asking = true;
     }
     ask();
+    return waiter.reached();
+  }
+
+  /** Notes the reply to a write before a client gets it, and returns the reply. */
+  AppendReply acknowledge(AppendReply reply) {
+    if (reply instanceof AppendReply.Applied(long index, _)) {
+      acknowledged.accumulateAndGet(index, Math::max);
+    }
+    return reply;
+  }
+
+  @Override
+  public CompletableFuture<Reached> reachShown() {
+    if (!caughtUp) {
+      return reach();
+    }
+    long index = acknowledged.get();
+    if (applied.get() >= index) {
+      return FRESH;
+    }
+    Refusal refusal = serving.refusal();
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(new Reached(refusal));
+    }
+    Waiter waiter = new Waiter(System.nanoTime(), new CompletableFuture<>());
+    awaitApplied(List.of(waiter), index);
     return waiter.reached();
   }
 
@@ -236,6 +276,7 @@ final class ReadIndexBarrier implements ReadBarrier {
   private void awaitApplied(List<Waiter> served, long index) {
     CompletableFuture<Void> reached = applied.reached(index);
     if (reached.isDone()) {
+      caughtUp = true;
       served.forEach(waiter -> waiter.reached().complete(new Reached(null)));
       return;
     }
@@ -246,7 +287,9 @@ final class ReadIndexBarrier implements ReadBarrier {
             .whenComplete(
                 (inTime, fault) -> {
                   boolean fresh = fault == null && inTime;
-                  if (!fresh) {
+                  if (fresh) {
+                    caughtUp = true;
+                  } else {
                     reached.cancel(false); // so that AppliedIndex forgets it
                   }
                   Reached end = fresh ? new Reached(null) : new Reached(Refusal.TIMED_OUT);

@@ -1,5 +1,6 @@
 package io.raftkv.application.api;
 
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Reports the state of this node. Thread-safe; does not block. */
@@ -22,6 +23,14 @@ public interface NodeInspection {
   /** Returns the current revision of the store, which costs less than all statistics. */
   default long revision() {
     return statistics().revision();
+  }
+
+  /**
+   * Returns a future that completes once {@link #revision} is no lower than it was before the
+   * node's last start. Its result is null then, or the reason why the node cannot know that yet.
+   */
+  default CompletableFuture<@Nullable Refusal> whenCaughtUp() {
+    return CompletableFuture.completedFuture(null);
   }
 
   /** Returns the node's counters and sizes. */

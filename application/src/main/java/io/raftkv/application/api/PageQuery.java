@@ -49,6 +49,11 @@ public record PageQuery(
     return new PageQuery(others, revision, reverse, limit, valueBytes, consistency, counts);
   }
 
+  /** Returns the same query with another consistency. */
+  public PageQuery withConsistency(ReadConsistency other) {
+    return new PageQuery(ranges, revision, reverse, limit, valueBytes, other, counts);
+  }
+
   /** Returns the ranges that are left to scan after this key. */
   public List<KeyRange> rangesAfter(Key last) {
     return ranges.stream()

@@ -25,6 +25,15 @@ public interface ReadBarrier {
   CompletableFuture<Reached> reach();
 
   /**
+   * Returns a future that completes once the state has everything that this node has shown or
+   * acknowledged before the call, even before its last start. A stale read waits for this. It is
+   * complete at once unless the node has just started, or has answered a write before applying it.
+   */
+  default CompletableFuture<Reached> reachShown() {
+    return ALONE.reach();
+  }
+
+  /**
    * Returns why even a stale read of the local state would be wrong, or null if it would not be.
    */
   default @Nullable Refusal obstacle() {

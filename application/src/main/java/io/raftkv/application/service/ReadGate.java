@@ -4,6 +4,7 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.ReadBarrier;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a read through once the local state is fresh enough for it. The gate also remembers whether
@@ -32,10 +33,15 @@ public final class ReadGate {
       case STALE -> {
         Refusal refusal = barrier.obstacle();
         yield refusal == null
-            ? OPEN
+            ? barrier.reachShown()
             : CompletableFuture.completedFuture(new ReadBarrier.Reached(refusal));
       }
     };
+  }
+
+  /** Returns why the state is wrong or will stay old; null if it is neither. Never waits. */
+  public @Nullable Refusal obstacle() {
+    return barrier.obstacle();
   }
 
   private ReadBarrier.Reached noted(ReadBarrier.Reached reached) {

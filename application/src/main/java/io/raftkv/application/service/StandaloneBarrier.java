@@ -37,6 +37,11 @@ final class StandaloneBarrier implements ReadBarrier, LeaderTerm {
   }
 
   @Override
+  public CompletableFuture<Reached> reachShown() {
+    return reach();
+  }
+
+  @Override
   public CompletableFuture<Reached> reach() {
     if (!recovered) {
       Refusal refusal = obstacle.get();

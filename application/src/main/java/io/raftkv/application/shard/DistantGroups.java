@@ -44,6 +44,7 @@ public final class DistantGroups {
   private final String nodeId;
   private final Neighbours neighbours;
   private final Survey survey;
+  private final ShownRevisions shown;
   private final Map<String, Long> silentNanos = new ConcurrentHashMap<>(); // by address
   private final LongAdder forwarded = new LongAdder();
 
@@ -57,6 +58,7 @@ public final class DistantGroups {
     this.nodeId = nodeId;
     this.neighbours = neighbours;
     this.survey = new Survey(groups);
+    this.shown = new ShownRevisions(id -> groups.map().find(id) != null);
   }
 
   /** Returns the id of this node. */
@@ -67,6 +69,11 @@ public final class DistantGroups {
   /** Returns the other nodes. */
   Neighbours neighbours() {
     return neighbours;
+  }
+
+  /** Returns how much of each group this node has shown to its clients. */
+  ShownRevisions shown() {
+    return shown;
   }
 
   /** Returns what this node knows of the groups. */
@@ -89,7 +96,9 @@ public final class DistantGroups {
     if (question instanceof Visit.Request) {
       forwarded.increment();
     }
-    return new Inquiry(shard, question, repeatable).run();
+    return new Inquiry(shard, question, repeatable)
+        .run()
+        .thenApply(reply -> shown.note(shard.id(), question, reply));
   }
 
   /** Returns the addresses of the other nodes that are to have the shard, the best one first. */

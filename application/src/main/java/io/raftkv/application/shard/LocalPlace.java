@@ -72,6 +72,8 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
     return new LeaseCopies(groups)
         .lend(this, call.leases(), () -> propose(sender, call, nextAttempt), call::failed)
         .thenApply(
+            reply -> groups.distant().shown().note(id, new Visit.Request(sender, call), reply))
+        .thenApply(
             reply ->
                 hasLeft(reply.refusal())
                         || (wasBehind && reply.failure() instanceof WriteReply.Denied)

@@ -25,7 +25,11 @@ record Lookup(ShardGroups groups, Sender sender) {
     if (shard == null) {
       return LocalPlace.first(groups).read(sender, call);
     }
-    CompletableFuture<VisitReply> reply = read(Part.places(shard, groups), call);
+    // While keys move, a replica of the old group may not know yet that the new one has them.
+    CompletableFuture<VisitReply> reply =
+        read(
+            Part.places(shard, groups),
+            shard.isMoving() ? ShownRevisions.linearizable(call) : call);
     return call.consistency() == ReadConsistency.STALE
         ? reply
         : reply.thenCompose(
@@ -37,7 +41,8 @@ record Lookup(ShardGroups groups, Sender sender) {
   }
 
   private CompletableFuture<VisitReply> read(List<Place> places, StoreCall.Read call) {
-    CompletableFuture<VisitReply> reply = places.getFirst().read(sender, call);
+    CompletableFuture<VisitReply> reply =
+        groups.distant().shown().read(places.getFirst(), sender, call);
     return places.size() == 1
         ? reply
         : reply.thenCompose(

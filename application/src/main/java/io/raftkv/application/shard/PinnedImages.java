@@ -2,6 +2,7 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.visit.ImageReply;
 import io.raftkv.application.visit.ImageVisit;
 import io.raftkv.application.visit.VisitReply;
@@ -47,13 +48,16 @@ public final class PinnedImages {
   /** Takes an image of the keys that the group serves; null if the group cannot be read now. */
   static CompletableFuture<@Nullable StateImage> take(
       ShardGroups groups, Group group, ReadConsistency consistency) {
+    // A backup without a quorum is marked as such, and saves whatever the node still has.
+    CompletableFuture<ReadBarrier.Reached> readable =
+        consistency == ReadConsistency.STALE
+            ? CompletableFuture.completedFuture(
+                new ReadBarrier.Reached(group.readGate().obstacle()))
+            : group.readGate().whenReadable(consistency);
     // The barrier may end on the apply thread, which must not wait for an image.
-    return group
-        .readGate()
-        .whenReadable(consistency)
-        .<@Nullable StateImage>thenApplyAsync(
-            reached -> reached.refusal() == null ? group.image().forHeldKeys() : null,
-            groups.waiting());
+    return readable.<@Nullable StateImage>thenApplyAsync(
+        reached -> reached.refusal() == null ? group.image().forHeldKeys() : null,
+        groups.waiting());
   }
 
   /** Answers a question about the group. */

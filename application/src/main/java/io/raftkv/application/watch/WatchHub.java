@@ -91,7 +91,7 @@ public final class WatchHub implements PermittedWatches {
     if (stopping || !open.getAsBoolean()) {
       return stopping ? Refusal.SHUTTING_DOWN : Refusal.RECOVERING;
     }
-    return gate.whenReadable(ReadConsistency.STALE).join().refusal(); // known at once
+    return gate.obstacle();
   }
 
   /** Reports the fault of a watch that runs outside the hub. */
@@ -124,9 +124,8 @@ public final class WatchHub implements PermittedWatches {
 
   private void tick() {
     if (loop.count() > 0) {
-      var _ =
-          gate.whenReadable(ReadConsistency.STALE)
-              .thenAccept(reached -> execute(() -> loop.tick(reached.refusal())));
+      Refusal obstacle = gate.obstacle();
+      execute(() -> loop.tick(obstacle));
     }
   }
 

@@ -119,6 +119,13 @@ final class ReplicatedStoreTest {
   }
 
   @Test
+  void aStaleReadIsRefusedWhileTheStateMayLackWhatTheNodeHasShown() {
+    ReplicatedStore starting = store(new StandaloneBarrier(() -> Refusal.RECOVERING));
+    assertEquals(
+        new ReadFailure.Refused(Refusal.RECOVERING), starting.get(A, ReadConsistency.STALE).join());
+  }
+
+  @Test
   void aCompactionIsAnsweredOnceThisNodeHasAppliedIt() {
     put("a", null);
     CompletableFuture<ReadBarrier.Reached> reached = new CompletableFuture<>();

@@ -7,6 +7,7 @@ import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.port.Replication;
 import io.raftkv.application.service.ReadGate;
 import io.raftkv.application.service.ReplicatedStore;
@@ -20,6 +21,7 @@ import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The state that a node reports to clients and operators. Thread-safe. */
@@ -235,6 +237,11 @@ final class NodeState implements NodeInspection {
   @Override
   public long revision() {
     return store.revision();
+  }
+
+  @Override
+  public CompletableFuture<@Nullable Refusal> whenCaughtUp() {
+    return readGate.whenCaughtUp().<@Nullable Refusal>thenApply(ReadBarrier.Reached::refusal);
   }
 
   @Override

@@ -118,7 +118,7 @@ public final class EtcdEndpoint {
   private static List<ServerServiceDefinition> services(
       UseCases useCases, GrpcObserver observer, List<BindableService> all) {
     CallMeter meter = new CallMeter(observer, useCases.slow(), Rules::isLasting);
-    Gate gate = new Gate(useCases.entrance(), useCases.cluster());
+    Gate gate = new Gate(useCases.entrance(), useCases.cluster(), useCases.node());
     List<ServerServiceDefinition> services = new ArrayList<>();
     for (BindableService service : all) { // the last interceptor is called first
       services.add(ServerInterceptors.intercept(ReadableRequests.of(service), gate, meter));

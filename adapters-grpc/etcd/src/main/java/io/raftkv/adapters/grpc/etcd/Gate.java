@@ -14,19 +14,23 @@ import io.raftkv.adapters.grpc.CallOrigin;
 import io.raftkv.adapters.grpc.DeferredListener;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Credentials;
+import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.edge.Admission;
 import io.raftkv.application.edge.CertificateName;
 import io.raftkv.application.edge.Entrance;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.domain.access.Action;
+import io.raftkv.protocol.etcd.ClusterGrpc;
 import java.util.Objects;
+import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Passes calls through the {@link Entrance}. The caller must be known before the message is read.
  * Only streams of requests are open to everybody, since etcd answers each of their requests by
- * itself. Thread-safe.
+ * itself. After a start, calls wait until the node has caught up, since the revisions in its
+ * headers would go back otherwise. Thread-safe.
  */
 final class Gate implements ServerInterceptor {
   /** The token, as clients send it over gRPC. */
@@ -40,8 +44,11 @@ final class Gate implements ServerInterceptor {
 
   private final Entrance entrance;
   private final Cluster cluster;
+  private final NodeInspection node;
+  private volatile boolean hasCaughtUp;
 
-  Gate(Entrance entrance, Cluster cluster) {
+  Gate(Entrance entrance, Cluster cluster, NodeInspection node) {
+    this.node = node;
     this.entrance = entrance;
     this.cluster = cluster;
   }
@@ -53,13 +60,33 @@ final class Gate implements ServerInterceptor {
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-    MethodDescriptor<Q, R> method = call.getMethodDescriptor();
-    String name = method.getFullMethodName();
-    CallOrigin origin = CallOrigin.of(call, headers, CallMeter.TRACE.get());
     boolean needsLeader = "true".equals(headers.get(NEEDS_LEADER));
     if (needsLeader && cluster.leadership().leaderId() == null) {
       return refuse(call, Faults.NO_LEADER);
     }
+    // Only the answers about members have no revision in their headers.
+    if (hasCaughtUp
+        || ClusterGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      return admit(call, headers, next, needsLeader);
+    }
+    DeferredListener<Q> deferred = new DeferredListener<>(call);
+    deferred.handOver(
+        node.whenCaughtUp().thenApply(Optional::ofNullable),
+        refusal -> {
+          if (refusal.isPresent()) {
+            return refuse(call, Faults.of(refusal.get()));
+          }
+          hasCaughtUp = true;
+          return admit(call, headers, next, needsLeader);
+        });
+    return deferred;
+  }
+
+  private <Q, R> ServerCall.Listener<Q> admit(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, boolean needsLeader) {
+    MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+    String name = method.getFullMethodName();
+    CallOrigin origin = CallOrigin.of(call, headers, CallMeter.TRACE.get());
     boolean open = Rules.isOpen(name);
     Action action = open ? Action.OWN_ACCOUNT : Objects.requireNonNull(Rules.action(name), name);
     Visit visit =

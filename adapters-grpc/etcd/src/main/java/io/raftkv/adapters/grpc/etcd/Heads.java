@@ -99,15 +99,22 @@ final class Heads {
    */
   <R extends Message> Answer.Work<R> atHome(ReadConsistency consistency, Answer.Work<R> work) {
     return caller -> {
-      CompletableFuture<R> response = work.apply(caller);
       List<KeyRange> readable =
           caller.tenancy().home() == Tenancy.FIRST ? List.of() : caller.rights().readable().parts();
-      return readable.isEmpty()
-          ? response
-          : response.thenCompose(
-              made ->
-                  current(caller, readable.getFirst(), consistency)
-                      .thenApply(header -> with(made, header)));
+      if (readable.isEmpty()) {
+        return work.apply(caller);
+      }
+      KeyRange home = readable.getFirst();
+      Heads there = of(caller, home);
+      // Before the work, so that no write is carried out and then refused.
+      CompletableFuture<Void> known =
+          there == this || !there.isOfOneGroup
+              ? CompletableFuture.completedFuture(null)
+              : there.ownWrites.whenKnown(caller.store(), home);
+      return known
+          .thenCompose(_ -> work.apply(caller))
+          .thenCompose(
+              made -> current(caller, home, consistency).thenApply(header -> with(made, header)));
     };
   }
 

@@ -62,7 +62,7 @@ final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     long bytes = Math.max(1, memory.bytes());
     StatusResponse.Builder status =
         StatusResponse.newBuilder()
-            .setHeader(heads.at(useCases.node().revision()))
+            .setHeader(heads.now())
             .setVersion(JsonServer.API_VERSION)
             .setStorageVersion(JsonServer.API_VERSION)
             .setDbSize(bytes)

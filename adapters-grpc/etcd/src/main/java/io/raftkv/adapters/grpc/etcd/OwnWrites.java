@@ -23,12 +23,13 @@ final class OwnWrites {
 
   private static final Key FIRST = Key.wrap(new byte[1]);
 
-  /** The longest wait. Without a leader, clients get what the node has. */
+  /** The longest wait. The read that follows finds out by itself whether the state is too old. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final LongSupplier applied;
   private final AtomicLong acknowledged = new AtomicLong();
   private volatile long settled; // the last revision that nobody needs to wait for any more
+  private volatile boolean isKnown; // whether the group has told its revision since the start
 
   /**
    * Creates the writes of one group.
@@ -74,16 +75,38 @@ final class OwnWrites {
       KeyValueStore store, KeyRange range, ReadConsistency consistency) {
     return store
         .get(anyKey(range), consistency)
-        .thenAccept(
-            reply -> {
-              switch (reply) {
-                case ReadReply.Found(_, long revision) -> acknowledged(revision);
-                case ReadReply.NotFound(long revision) -> acknowledged(revision);
-                case ReadFailure _ -> {}
-              }
-            })
+        .thenAccept(this::note)
         .orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
         .handle((_, _) -> null);
+  }
+
+  /**
+   * Asks the group of the range for its revision, unless it has told one since this node started.
+   * Fails without an answer, since a header would have a lower revision than before the start.
+   */
+  CompletableFuture<Void> whenKnown(KeyValueStore store, KeyRange range) {
+    return isKnown
+        ? APPLIED
+        : store
+            .get(anyKey(range), ReadConsistency.STALE)
+            .thenAccept(
+                reply -> {
+                  if (reply instanceof ReadFailure.Refused refused) {
+                    throw new EtcdFault(Faults.of(refused));
+                  }
+                  note(reply);
+                });
+  }
+
+  private void note(ReadReply reply) {
+    switch (reply) {
+      case ReadReply.Found(_, long revision) -> acknowledged(revision);
+      case ReadReply.NotFound(long revision) -> acknowledged(revision);
+      case ReadFailure _ -> {
+        return;
+      }
+    }
+    isKnown = true;
   }
 
   private static CompletableFuture<Void> whenCurrent(KeyValueStore store, KeyRange range) {

@@ -11,6 +11,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.AppendReply;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.protocol.etcd.ClusterGrpc;
 import io.raftkv.protocol.etcd.CompactionRequest;
 import io.raftkv.protocol.etcd.Compare;
 import io.raftkv.protocol.etcd.Compare.CompareResult;
@@ -22,12 +23,15 @@ import io.raftkv.protocol.etcd.KeyValue;
 import io.raftkv.protocol.etcd.LeaseGrantRequest;
 import io.raftkv.protocol.etcd.LeaseGrantResponse;
 import io.raftkv.protocol.etcd.LeaseGrpc;
+import io.raftkv.protocol.etcd.MaintenanceGrpc;
+import io.raftkv.protocol.etcd.MemberListRequest;
 import io.raftkv.protocol.etcd.PutRequest;
 import io.raftkv.protocol.etcd.RangeRequest;
 import io.raftkv.protocol.etcd.RangeRequest.SortOrder;
 import io.raftkv.protocol.etcd.RangeRequest.SortTarget;
 import io.raftkv.protocol.etcd.RangeResponse;
 import io.raftkv.protocol.etcd.RequestOp;
+import io.raftkv.protocol.etcd.StatusRequest;
 import io.raftkv.protocol.etcd.TxnRequest;
 import io.raftkv.protocol.etcd.TxnResponse;
 import java.io.IOException;
@@ -257,6 +261,28 @@ final class KvTest {
         LeaseGrpc.newBlockingStub(served.channel)
             .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build());
     assertEquals(3, lease.getHeader().getRevision());
+    assertEquals(3, statusRevision());
+  }
+
+  private long statusRevision() {
+    return MaintenanceGrpc.newBlockingStub(served.channel)
+        .status(StatusRequest.getDefaultInstance())
+        .getHeader()
+        .getRevision();
+  }
+
+  @Test
+  void aNodeThatHasNotCaughtUpShowsNoRevision() {
+    served.caughtUp = CompletableFuture.completedFuture(Refusal.NO_LEADER);
+    StatusRuntimeException refused =
+        assertThrows(StatusRuntimeException.class, this::statusRevision);
+    assertEquals(Faults.NO_LEADER.getDescription(), refused.getStatus().getDescription());
+    var _ =
+        ClusterGrpc.newBlockingStub(served.channel)
+            .memberList(MemberListRequest.getDefaultInstance());
+
+    served.caughtUp = CompletableFuture.completedFuture(null);
+    assertEquals(1, statusRevision());
   }
 
   /** Writes as a follower does, which answers before it has applied the write itself. */

@@ -7,6 +7,7 @@ import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.Entrance;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,9 @@ final class ServedEtcd implements AutoCloseable {
 
   /** Makes the state fresh for linearizable reads. */
   volatile ReadBarrier barrier = ReadBarrier.ALONE;
+
+  /** Completes when the node has caught up after its start, or says why it has not. */
+  volatile CompletableFuture<@Nullable Refusal> caughtUp = CompletableFuture.completedFuture(null);
 
   final EtcdEndpoint endpoint;
   final ManagedChannel channel;
@@ -95,6 +100,11 @@ final class ServedEtcd implements AutoCloseable {
     @Override
     public NodeStatus status() {
       return new NodeStatus("standalone", "standalone", null, null);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Refusal> whenCaughtUp() {
+      return caughtUp;
     }
 
     @Override
