@@ -45,7 +45,8 @@ final class OwnParticipation {
         refusal == null && identity.hasJoined() && (replica == null || !replica.isOpen()),
         leaderCommitIndex(),
         comparison.mismatches(),
-        clocks.aheadMillis());
+        clocks.aheadMillis(),
+        reports.directions().cannotCallLeader());
   }
 
   private long leaderCommitIndex() {

@@ -154,6 +154,7 @@ final class PeerExchange {
     return reply.handle(
         (answer, fault) -> {
           if (answer instanceof PeerMessage.ReportReply(NodeReport report, String objection)) {
+            reports.directions().answered(nodeId);
             if (silence.end(nodeId)) {
               LOG.info("the node {} answers again", nodeId);
             }
@@ -183,6 +184,7 @@ final class PeerExchange {
 
   /** Processes the report of another node, and returns this node's report. */
   PeerMessage answer(NodeReport report) {
+    reports.directions().called(report.nodeId());
     if (isExpectedBy(report)) {
       threads.work(this::abandonOwnCluster);
     }

@@ -314,6 +314,9 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   private void runTasks() {
+    if (reports.directions().mustYield(current.info())) {
+      changes.yieldLeadership("the other nodes cannot call this one at " + identity.address());
+    }
     exchange.askAll();
     moved.watch();
     clocks.watch();

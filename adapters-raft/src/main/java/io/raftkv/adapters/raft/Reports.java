@@ -9,11 +9,17 @@ import org.jspecify.annotations.Nullable;
 /** The last report of each other node, and the time when it came. Safe for any thread. */
 final class Reports {
   private final ConcurrentMap<String, Received> received = new ConcurrentHashMap<>();
+  private final CallDirections directions = new CallDirections();
 
   private record Received(NodeReport report, long atNanos) {}
 
   void add(NodeReport report) {
     received.put(report.nodeId(), new Received(report, System.nanoTime()));
+  }
+
+  /** Returns in which directions the calls for reports get through. */
+  CallDirections directions() {
+    return directions;
   }
 
   void forget(String nodeId) {

@@ -55,6 +55,7 @@ public interface Replication {
    * @param mismatches the number of other nodes whose state after the same entry differs
    * @param clockAheadMillis how far this node's clock is ahead of those of most members; negative
    *     if it is behind
+   * @param cannotCallLeader whether the node follows a leader that does not answer its calls
    */
   record Participation(
       boolean joining,
@@ -63,7 +64,8 @@ public interface Replication {
       boolean ended,
       long leaderCommitIndex,
       int mismatches,
-      long clockAheadMillis) {}
+      long clockAheadMillis,
+      boolean cannotCallLeader) {}
 
   /**
    * Sets the addresses at which clients reach this node, {@code host:port} each.

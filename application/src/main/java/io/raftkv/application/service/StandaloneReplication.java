@@ -65,7 +65,8 @@ public final class StandaloneReplication implements Replication {
 
   @Override
   public Participation participation() {
-    return new Participation(false, null, log.obstacle() == Refusal.LOG_FAILED, false, 0, 0, 0);
+    return new Participation(
+        false, null, log.obstacle() == Refusal.LOG_FAILED, false, 0, 0, 0, false);
   }
 
   @Override

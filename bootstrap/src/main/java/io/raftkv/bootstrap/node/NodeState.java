@@ -164,6 +164,12 @@ final class NodeState implements NodeInspection {
           NodeStatus.NotReady why = reason(obstacle);
           yield part.trouble() == null ? why : because(why.code(), part.trouble());
         }
+        if (judged == null && part.cannotCallLeader()) {
+          yield because(
+              "cut_off",
+              "the leader does not answer the calls of this node; check the network to the"
+                  + " leader's raft.raft_addr");
+        }
         yield behind(part, leadership, judged);
       }
     };
