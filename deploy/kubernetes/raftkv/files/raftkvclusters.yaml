@@ -486,10 +486,10 @@ spec:
                   maximum: 300
                 replaceAfter:
                   description: >-
-                    How long a node may be lost, as with its machine, until it gets a new volume. 0s switches that
-                    off.
+                    How long a machine may fail to confirm the end of a deleted pod. The operator then deletes that
+                    node's claim, although the data may be sound. With 0s it never does.
                   type: string
-                  default: '10m'
+                  default: '0s'
                   maxLength: 32
                   pattern: '^([0-9]+(ms|s|m|h))+$'
                 paused:

@@ -75,9 +75,11 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
     if (deadline != null) {
       return isOlder(deadline, CONFIRMATION) ? Node.Phase.STUCK : Node.Phase.STOPPING;
     }
-    return Set.of("Failed", "Succeeded").contains(String.valueOf(pod.getStatus().getPhase()))
-        ? Node.Phase.ENDED
-        : Node.Phase.ACTIVE;
+    return hasEnded(pod) ? Node.Phase.ENDED : Node.Phase.ACTIVE;
+  }
+
+  private static boolean hasEnded(Pod pod) {
+    return Set.of("Failed", "Succeeded").contains(String.valueOf(pod.getStatus().getPhase()));
   }
 
   static boolean isReady(Pod pod) {
@@ -92,6 +94,10 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
    * new.
    */
   Instant since(Pod pod, boolean healthy) {
+    if (phase(pod) == Node.Phase.STUCK) {
+      // The time in which the pod had another problem says nothing about its machine.
+      return Instant.parse(pod.getMetadata().getDeletionTimestamp());
+    }
     PodCondition ready = condition(pod, "Ready");
     if (ready == null || ready.getLastTransitionTime() == null) {
       return Instant.parse(pod.getMetadata().getCreationTimestamp());
@@ -146,11 +152,7 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
         switch (phase(pod)) {
           case ACTIVE -> null;
           case STOPPING -> Kind.STOPPING.because("its pod stops");
-          case STUCK ->
-              Kind.UNREACHABLE.because(
-                  "the machine "
-                      + pod.getSpec().getNodeName()
-                      + " does not confirm that its pod has stopped");
+          case STUCK -> ofStuckPod(pod);
           case ENDED ->
               Kind.STOPPING.because(
                   "its pod has ended: "
@@ -193,6 +195,19 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
                 .contains(String.valueOf(warning.getReason()))
         ? Kind.MOUNT.because(String.valueOf(warning.getMessage()))
         : Kind.STARTING.because("its pod starts");
+  }
+
+  private static Problem ofStuckPod(Pod pod) {
+    List<String> finalizers = pod.getMetadata().getFinalizers();
+    if (!finalizers.isEmpty()) {
+      return Kind.STOPPING.because("its deleted pod waits for the finalizers " + finalizers);
+    }
+    return hasEnded(pod)
+        ? Kind.STOPPING.because("its pod has stopped, but Kubernetes has not removed it yet")
+        : Kind.UNREACHABLE.because(
+            "the machine "
+                + pod.getSpec().getNodeName()
+                + " does not confirm that its pod has stopped");
   }
 
   private @Nullable Problem ofContainer(ContainerStatus container) {

@@ -162,7 +162,7 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
         .forEach(
             node ->
                 problems.add(
-                    Objects.requireNonNull(node.problem()).kind().because(node.describe())));
+                    Objects.requireNonNull(node.problem()).kind().because(describe(node))));
     serving()
         .strangers()
         .forEach(
@@ -173,6 +173,24 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
                             + " is a member, but no node of this cluster; remove it by kvcli cluster remove")));
     problems.addAll(others);
     return problems;
+  }
+
+  /** Returns the node's problem, with the way to a new volume if only the user can decide that. */
+  private String describe(Node node) {
+    boolean undecided =
+        serves
+            && !step.acts()
+            && situation.ledger().departure() == null
+            && node.member()
+            && node.pod() != null
+            && serving().nodes().contains(node)
+            && LOSSES.contains(Objects.requireNonNull(node.problem()).kind());
+    return undecided
+        ? node.describe()
+            + "; if its data are lost for good, annotate the pod with "
+            + Names.REPLACE
+            + "=true"
+        : node.describe();
   }
 
   /** Returns whether the node was sound, and has been removed on purpose. */

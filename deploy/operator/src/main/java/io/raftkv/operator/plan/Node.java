@@ -51,7 +51,8 @@ public record Node(
    * A node's pod.
    *
    * @param answers whether the server answers over HTTP, even if it is not ready
-   * @param since when the node became healthy, or ceased to be so
+   * @param since when the node became healthy, or ceased to be so; for a stuck pod, when it should
+   *     have stopped
    */
   public record Pod(Shape shape, Phase phase, boolean answers, Instant since, Wish wish) {}
 

@@ -4,7 +4,6 @@ import io.raftkv.operator.api.Durations;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -19,15 +18,6 @@ final class Repair {
    * The time after which a node with old settings is restarted, although it might still get ready.
    */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
-
-  /** The problems that a new volume, perhaps on another machine, may solve. */
-  private static final Set<Problem.Kind> LOCAL =
-      Set.of(
-          Problem.Kind.UNREACHABLE,
-          Problem.Kind.UNSCHEDULABLE,
-          Problem.Kind.MOUNT,
-          Problem.Kind.DISK_FAILED,
-          Problem.Kind.CRASH);
 
   private final Situation situation;
   private final Ledger ledger;
@@ -76,11 +66,15 @@ final class Repair {
     if (creation != null) {
       return creation;
     }
-    Step restart = restartOutdated();
-    if (restart != null) {
-      return restart;
+    // A restart would end the pod that shows the loss, or has the user's annotation.
+    Step replacement = departure == null ? replaceLost() : null;
+    if (replacement != null) {
+      return replacement;
     }
-    return departure != null ? new Leaving(situation, serving, departure).step() : replaceLost();
+    Step restart = restartOutdated();
+    return restart != null || departure == null
+        ? restart
+        : new Leaving(situation, serving, departure).step();
   }
 
   private boolean isSurplus(Node node) {
@@ -186,32 +180,48 @@ final class Repair {
             Ledger.Cause.LOST,
             node.claim() == Node.Claim.DELETING ? "its claim was deleted" : problem.message());
       }
+      if (node.isIn(Node.Phase.ACTIVE) && isSilentForTooLong(node, problem)) {
+        return Step.stopping(
+            List.of(node),
+            REASON,
+            "restarting " + node.name() + " to learn whether its machine still answers");
+      }
     }
     return null;
   }
 
+  /**
+   * Returns whether the node's data are proven lost, or the user has given them up. A pod that does
+   * not run proves nothing about its volume, however long that lasts.
+   */
   private boolean isLost(Node node, Problem problem) {
-    if (node.claim() != Node.Claim.BOUND) {
-      return node.claim() != Node.Claim.PENDING;
-    }
     if (node.wishes(Node.Wish.REPLACE)) {
       return true;
     }
-    // A version that works nowhere may take sound data for damaged ones, so the user gets time to
-    // go back.
-    Node.Pod pod = node.pod();
-    boolean trusted =
-        pod != null && nodes.first(other -> other.healthy() && other.runs(pod.shape())) != null;
-    boolean damaged = problem.kind() == Problem.Kind.DAMAGED;
-    if (damaged && (trusted || node.runs(proven))) {
-      return true;
+    if (node.claim() != Node.Claim.BOUND) {
+      return node.claim() != Node.Claim.PENDING;
     }
+    return problem.kind() == Problem.Kind.DAMAGED
+        ? runsWorkingSpec(node)
+        : node.isIn(Node.Phase.STUCK) && isSilentForTooLong(node, problem);
+  }
+
+  /** A version or setting that has worked nowhere may take sound data for damaged ones. */
+  private boolean runsWorkingSpec(Node node) {
+    Node.Pod pod = node.pod();
+    return pod != null
+        && ((ledger.proven() != null && node.runs(proven))
+            || nodes.first(other -> other.healthy() && other.runs(pod.shape())) != null);
+  }
+
+  /** Returns whether the node has not answered for the time that the user has set. */
+  private boolean isSilentForTooLong(Node node, Problem problem) {
+    Duration wait = Durations.parse(situation.spec().replaceAfter());
     // The wait begins anew after an outage of the whole cluster, since machines return at different
     // times.
-    Duration wait = Durations.parse(situation.spec().replaceAfter());
     return !wait.isZero()
-        && (damaged || LOCAL.contains(problem.kind()))
-        && (trusted || problem.kind() != Problem.Kind.CRASH)
+        && problem.kind() == Problem.Kind.UNREACHABLE
+        && !node.answers()
         && node.isUnchangedFor(wait, situation.now())
         && nodes.first(other -> other.healthy() && other.isUnchangedFor(wait, situation.now()))
             != null;

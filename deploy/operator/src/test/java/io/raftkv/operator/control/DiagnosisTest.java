@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.raftkv.operator.api.Specs;
 import io.raftkv.operator.plan.Problem;
 import io.raftkv.operator.store.Reply;
@@ -128,6 +129,20 @@ final class DiagnosisTest {
                 Specs.YAML.unmarshal("---\n" + member, JsonNode.class),
                 null));
     assertTrue(found.startsWith(expected), found);
+  }
+
+  @Test
+  void aMachineIsSilentOnlySinceItHasFailedToStopAPod() {
+    Pod pod = pod("{phase: Running}");
+    pod.setSpec(new PodSpecBuilder().withNodeName("m").build());
+    pod.getMetadata().setDeletionTimestamp(NOW.minusSeconds(20).toString());
+    assertTrue(text(diagnosis.ofPod(pod)).startsWith("NodeUnreachable: the machine m"));
+    assertEquals(NOW.minusSeconds(20), diagnosis.since(pod, false));
+    pod.getStatus().setPhase("Succeeded");
+    assertTrue(text(diagnosis.ofPod(pod)).startsWith("NodeStopping"));
+    pod.getStatus().setPhase("Pending");
+    pod.addFinalizer("example.com/hold");
+    assertTrue(text(diagnosis.ofPod(pod)).startsWith("NodeStopping"));
   }
 
   @Test

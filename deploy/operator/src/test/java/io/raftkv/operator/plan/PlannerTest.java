@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The order of steps for each task, in the model {@link World}. Node 0 leads at the start. */
 final class PlannerTest {
@@ -172,12 +174,56 @@ final class PlannerTest {
     World world = formed(3);
     world.server("t1-1").machineLost = true;
     world.server("t1-1").running = false;
-    world.edit("replaceAfter: 0s");
-    world.edit("replaceAfter: 3h");
-    assertActions(world, "");
+    for (String patient : List.of("", "replaceAfter: 0s", "replaceAfter: 4h")) {
+      world.edit(patient);
+      assertActions(world, "");
+    }
     assertRests(world.edit("replaceAfter: 10m"));
     assertActions(
         world, "stop t1-1, remove t1-1, abandon t1-1, discard t1-1, claim t1-1, start t1-1");
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "DAMAGED")
+  void aNodeThatDoesNotRunKeepsItsVolume(Problem.Kind kind) {
+    for (String version : List.of("v1", "v2")) {
+      World world = formed(3);
+      String spec = "{replaceAfter: 1m, version: " + version + "}";
+      world.server("t1-2").hindrance = kind;
+      world.server("t1-2").running = false;
+      world.edit(spec);
+      assertEquals(List.of(), losses(world));
+      world.server("t1-2").hindrance = null;
+      assertRests(world.edit(spec));
+      assertEquals(List.of(), losses(world));
+    }
+  }
+
+  private static List<String> losses(World world) {
+    return actions(world).stream().filter(text -> text.matches("(remove|discard) .*")).toList();
+  }
+
+  @Test
+  void aSpecThatWorksNowhereProvesNoDamage() {
+    World world = formed(3);
+    world.edit("version: bad");
+    world.server("t1-2").hindrance = Problem.Kind.DAMAGED;
+    world.edit("{version: bad, replaceAfter: 1m}");
+    assertActions(world, "");
+    // A ledger that was made anew from the claims has no proven spec.
+    world.ledger = new Ledger(world.ledger.serving(), null, List.of(), null, null, "");
+    world.edit("{version: bad, replaceAfter: 1m}");
+    assertActions(world, "");
+  }
+
+  @Test
+  void replacesAnUnschedulableNodeIfTheUserAsks() {
+    World world = formed(3);
+    world.server("t1-1").hindrance = Problem.Kind.UNSCHEDULABLE;
+    world.server("t1-1").running = false;
+    world.server("t1-1").wish = Node.Wish.REPLACE;
+    world.edit("version: v2");
+    assertEquals(List.of("remove t1-1", "discard t1-1"), losses(world));
   }
 
   @Test
@@ -198,7 +244,7 @@ final class PlannerTest {
     World.Server node = world.server("t1-1");
     damage(world, node.name);
     assertEquals("Replacing", world.step().reason());
-    node.lacksKey = true;
+    node.hindrance = Problem.Kind.MASTER_KEY;
     assertEquals(
         "keeping t1-1 for now, because the master key cannot be used", world.step().message());
     assertInstanceOf(Step.Wait.class, world.run().action());
@@ -206,7 +252,7 @@ final class PlannerTest {
     node.wish = Node.Wish.REPLACE;
     world.step();
     world.step();
-    node.lacksKey = false;
+    node.hindrance = null;
     assertRests(world.run());
     assertActions(world, "stop t1-1, remove t1-1, discard t1-1, claim t1-1, start t1-1");
   }

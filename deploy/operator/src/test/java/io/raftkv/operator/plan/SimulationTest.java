@@ -1,6 +1,7 @@
 package io.raftkv.operator.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.raftkv.operator.api.Specs;
@@ -19,6 +20,14 @@ import org.junit.jupiter.api.Test;
  */
 final class SimulationTest {
   private static final int RUNS = Integer.getInteger("raftkv.runs", 300);
+
+  /** The problems that keep a node with sound data from running until the last spec. */
+  private static final List<Problem.Kind> HINDRANCES =
+      List.of(
+          Problem.Kind.UNSCHEDULABLE,
+          Problem.Kind.MOUNT,
+          Problem.Kind.CRASH,
+          Problem.Kind.UNREACHABLE);
 
   @Test
   void noStepIsHarmfulAndEachRunEndsAtItsSpec() {
@@ -61,12 +70,20 @@ final class SimulationTest {
         harm(world, random);
       }
       for (int steps = random.nextInt(3); steps > 0; steps--) {
-        world.step();
+        stepAndCheck(world);
       }
       world.tick();
     }
     world.spec = Specs.cluster(spec(random, shards, List.of("v4"), List.of("")));
+    world.servers.values().forEach(server -> server.hindrance = null);
     Step last = world.run();
+    if (last.message().endsWith(Problem.Kind.DAMAGED.reason())) {
+      // Only the version on trial has seen this damage, so the user must decide.
+      world.servers.values().stream()
+          .filter(server -> server.damaged)
+          .forEach(server -> server.wish = Node.Wish.REPLACE);
+      last = world.run();
+    }
     assertInstanceOf(Step.Rest.class, last.action(), last.message());
     List<String> expected =
         IntStream.range(0, world.spec.replicas())
@@ -80,6 +97,21 @@ final class SimulationTest {
             .map(server -> server.name)
             .toList());
     expected.forEach(name -> assertEquals(new Shape("v4", "http"), world.server(name).shape));
+  }
+
+  private static void stepAndCheck(World world) {
+    Ledger.Departure before = world.ledger.departure();
+    world.step();
+    Ledger.Departure begun = world.ledger.departure();
+    if (before == null && begun != null && begun.cause() == Ledger.Cause.LOST) {
+      World.Server node = world.server(world.servingNumber(), begun.ordinal());
+      boolean sound =
+          node.claim == Node.Claim.BOUND
+              && world.serving().members.contains(node.name)
+              && !node.damaged
+              && !node.machineLost;
+      assertFalse(sound && node.wish != Node.Wish.REPLACE, "nobody has given up these data");
+    }
   }
 
   private static String spec(
@@ -107,12 +139,13 @@ final class SimulationTest {
                 && other.hasData
                 && !other.damaged
                 && !other.machineLost
+                && other.hindrance == null
                 && other.claim == Node.Claim.BOUND;
     boolean expendable =
         raft.members.contains(victim.name)
             && Stream.concat(Stream.of(raft.members), raft.shards.stream())
                 .allMatch(group -> world.isQuorum(group, survives));
-    int fault = random.nextInt(expendable ? 7 : 3);
+    int fault = random.nextInt(expendable ? 8 : 3);
     victim.running &= fault == 2 || fault == 6;
     switch (fault) {
       case 0 -> victim.since = world.now;
@@ -124,6 +157,7 @@ final class SimulationTest {
         victim.phase = Node.Phase.STOPPING;
         victim.claim = Node.Claim.DELETING;
       }
+      case 7 -> victim.hindrance = HINDRANCES.get(random.nextInt(HINDRANCES.size()));
       default -> victim.wish = world.spec.replicas() > 1 ? Node.Wish.REPLACE : Node.Wish.NONE;
     }
     if (victim.wish == Node.Wish.REPLACE && victim.name.endsWith("-0")) {

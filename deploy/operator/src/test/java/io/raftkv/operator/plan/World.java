@@ -53,7 +53,7 @@ final class World {
     boolean hasData;
     boolean damaged;
     boolean machineLost;
-    boolean lacksKey;
+    Problem.@Nullable Kind hindrance;
     boolean healthy;
     Instant since = Instant.EPOCH;
 
@@ -172,8 +172,8 @@ final class World {
     } else if (server.claim == Node.Claim.PENDING) {
       server.claim = Node.Claim.BOUND;
     } else {
-      server.running =
-          !server.damaged && !server.machineLost && !server.shape.revision().equals(BAD);
+      boolean sound = !server.damaged && !server.machineLost && server.hindrance == null;
+      server.running = sound && !server.shape.revision().equals(BAD);
     }
   }
 
@@ -247,8 +247,8 @@ final class World {
   private static Problem.@Nullable Kind problem(Server server, Raft raft) {
     if (server.shape == null) {
       return Problem.Kind.STARTING;
-    } else if (server.machineLost || server.lacksKey) {
-      return server.lacksKey ? Problem.Kind.MASTER_KEY : Problem.Kind.UNREACHABLE;
+    } else if (server.machineLost || server.hindrance != null) {
+      return server.machineLost ? Problem.Kind.UNREACHABLE : server.hindrance;
     } else if (server.phase != Node.Phase.ACTIVE) {
       return Problem.Kind.STOPPING;
     } else if (server.shape.revision().equals(BAD)) {
