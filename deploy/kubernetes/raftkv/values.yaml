@@ -51,22 +51,24 @@ backup:
   existingSecret: ""
 
 auth:
-  enabled: false
+  # Whether clients need credentials. If unset, they do not, and the chart refuses existingSecret.
+  enabled: null
   # The name of your secret with the keys jwt_secret, admin_password and cluster_token.
   existingSecret: ""
 
 tls:
-  enabled: false
+  # Whether all ports accept only TLS. If unset, they do not, and the chart refuses existingSecret.
+  enabled: null
   # The name of your secret with tls.crt, tls.key and ca.crt, for example from cert-manager. The certificate must be
   # valid for the nodes, *.NAME-peers.NAMESPACE.svc, and for the clients' address, NAME.NAMESPACE.svc.
   existingSecret: ""
-  # Whether clients must also show certificates.
+  # Whether clients must also show certificates. This needs enabled: true.
   clientCertificates: false
 
 encryption:
-  # Whether new data on the volumes are encrypted. To switch encryption off, set this to false and keep the secret: the
-  # nodes need it to read their older data.
-  enabled: false
+  # Whether the data on the volumes are encrypted. If unset, they are as soon as existingSecret is set. To switch
+  # encryption off, set this to false and keep the secret: the nodes need it to decrypt their data.
+  enabled: null
   # The name of your secret whose entry keys is the key file.
   existingSecret: ""
 

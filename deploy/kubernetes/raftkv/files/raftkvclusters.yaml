@@ -50,14 +50,15 @@ spec:
               type: object
               required: [version]
               x-kubernetes-validations:
-                - rule: size(self.users) == 0 || self.auth.enabled
+                - rule: size(self.users) == 0 || (has(self.auth.enabled) && self.auth.enabled)
                   message: users need auth.enabled
                 - rule: >-
                     !self.restore.from.startsWith('/') || self.backup.existingClaim != ''
                   message: restore.from names a folder, so backup.existingClaim must name the volume at /backups
                 - rule: >-
                     (oldSelf.encryption.existingSecret == '' && oldSelf.encryption.key == '') ||
-                    !oldSelf.encryption.enabled || self.encryption.existingSecret != '' || self.encryption.key != ''
+                    (has(oldSelf.encryption.enabled) && !oldSelf.encryption.enabled) ||
+                    self.encryption.existingSecret != '' || self.encryption.key != ''
                   message: the nodes need the key to read their data; set encryption.enabled to false first
               properties:
                 version:
@@ -175,8 +176,10 @@ spec:
                 tls:
                   description: TLS for clients and between the nodes.
                   type: object
-                  default: {validity: '2160h', authorityValidity: '87600h'}
+                  default: {validity: '2160h', authorityValidity: '87600h', existingSecret: '', extraHosts: []}
                   x-kubernetes-validations:
+                    - rule: has(self.enabled) || (self.existingSecret == '' && size(self.extraHosts) == 0)
+                      message: existingSecret and extraHosts do not switch TLS on; set enabled to true or false
                     - rule: >-
                         duration(self.validity) >= duration('10s') && duration(self.authorityValidity) >=
                         duration('30s')
@@ -186,9 +189,10 @@ spec:
                       message: renewBefore must be shorter than validity
                   properties:
                     enabled:
-                      description: Whether all ports accept only TLS. A change restarts all nodes at once.
+                      description: >-
+                        Whether all ports accept only TLS. A change restarts all nodes at once. Default: false; with
+                        existingSecret or extraHosts, you must set it.
                       type: boolean
-                      default: false
                     existingSecret:
                       description: >-
                         Your Secret with tls.crt, tls.key and ca.crt, valid for NAME.NAMESPACE.svc and
@@ -226,12 +230,16 @@ spec:
                 auth:
                   description: Access control.
                   type: object
-                  default: {}
+                  default: {existingSecret: ''}
+                  x-kubernetes-validations:
+                    - rule: has(self.enabled) || self.existingSecret == ''
+                      message: existingSecret does not switch access control on; set enabled to true or false
                   properties:
                     enabled:
-                      description: Whether clients need credentials. A change restarts all nodes at once.
+                      description: >-
+                        Whether clients need credentials. A change restarts all nodes at once. Default: false; with
+                        existingSecret, you must set it.
                       type: boolean
-                      default: false
                     existingSecret:
                       description: >-
                         Your Secret with admin_password, jwt_secret and cluster_token. If empty, the operator creates
@@ -380,14 +388,20 @@ spec:
                 encryption:
                   description: Encryption of the data on the volumes. It needs existingSecret or key.
                   type: object
-                  default: {}
+                  default: {existingSecret: '', key: ''}
+                  x-kubernetes-validations:
+                    # An earlier definition stored enabled: true in every resource, and those must stay editable.
+                    - rule: >-
+                        !has(self.enabled) || !self.enabled || self.existingSecret != '' || self.key != '' ||
+                        (oldSelf.hasValue() && oldSelf.value() == self)
+                      optionalOldSelf: true
+                      message: nothing is encrypted without a key; set existingSecret or key, or remove enabled
                   properties:
                     enabled:
                       description: >-
                         Whether the data are encrypted. To switch encryption off, set this to false and leave the key
-                        in place.
+                        in place. Default: true if existingSecret or key is set.
                       type: boolean
-                      default: true
                     existingSecret:
                       description: >-
                         Your Secret whose entry keys is the key file. The nodes read it again when it changes.

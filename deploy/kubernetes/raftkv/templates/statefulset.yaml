@@ -4,6 +4,16 @@
 {{- if and $encryption.enabled (not $encryption.existingSecret) }}
 {{- fail "encryption.existingSecret is needed where encryption.enabled is true" }}
 {{- end }}
+{{- /* A secret alone does not switch these on, because that would lock out the clients of a running release. */}}
+{{- range $section := list "auth" "tls" }}
+{{- $values := index $.Values $section }}
+{{- if and $values.existingSecret (not (kindIs "bool" $values.enabled)) }}
+{{- fail (printf "%[1]s.existingSecret has no effect alone; set %[1]s.enabled to true, or to false to leave the secret unused" $section) }}
+{{- end }}
+{{- end }}
+{{- if and .Values.tls.clientCertificates (not .Values.tls.enabled) }}
+{{- fail "tls.clientCertificates has no effect without TLS; set tls.enabled to true, or tls.clientCertificates to false" }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -115,7 +125,7 @@ spec:
             {{- end }}
             {{- end }}
             {{- if $encryption.existingSecret }}
-            - {name: RAFTKV_ENCRYPTION__ENABLED, value: {{ $encryption.enabled | default false | quote }}}
+            - {name: RAFTKV_ENCRYPTION__ENABLED, value: {{ ne (toString $encryption.enabled) "false" | quote }}}
             - {name: RAFTKV_ENCRYPTION__KEY, value: "file:/etc/raftkv/encryption/keys"}
             {{- end }}
             {{- range $path, $value := .Values.config }}

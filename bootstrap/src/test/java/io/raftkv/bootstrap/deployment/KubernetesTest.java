@@ -281,6 +281,28 @@ final class KubernetesTest {
     }
   }
 
+  @Test
+  void aSecretWithKeysSwitchesEncryptionOn() throws IOException {
+    String manifests = Chart.render("raftkv", "encryption: {existingSecret: keys}");
+    List<EnvVar> variables = container(pod(Chart.objects(manifests), "raftkv")).getEnv();
+    assertTrue(variables.contains(new EnvVar("RAFTKV_ENCRYPTION__ENABLED", "true", null)));
+  }
+
+  @Test
+  void refusesValuesThatWouldProtectNothing() throws IOException {
+    Map.of(
+            "auth: {existingSecret: access}", "set auth.enabled",
+            "tls: {existingSecret: certificates}", "set tls.enabled",
+            "tls: {clientCertificates: true}", "set tls.enabled")
+        .forEach(
+            (values, remedy) -> {
+              var refusal = assertThrows(RuntimeException.class, () -> Chart.render("db", values));
+              assertTrue(String.valueOf(refusal.getMessage()).contains(remedy), values);
+            });
+    assertEquals(
+        Chart.render("db", ""), Chart.render("db", "tls: {enabled: false, existingSecret: a}"));
+  }
+
   /** Checks that the manifests for users without Helm are the chart with its defaults. */
   @Test
   void thePlainManifestsMatchTheChart() throws IOException {

@@ -95,8 +95,12 @@ public record ClusterSpec(
     }
   }
 
-  /** The settings of encryption at rest. */
-  public record Encryption(boolean enabled, String existingSecret, String key) {}
+  /**
+   * The settings of encryption at rest.
+   *
+   * @param enabled whether the data are encrypted; null if they are whenever there is a key
+   */
+  public record Encryption(@Nullable Boolean enabled, String existingSecret, String key) {}
 
   /** The Service for clients. */
   public record Service(String type, Map<String, String> annotations) {}

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -67,7 +68,7 @@ public final class Environment {
       sources.add("file:" + ENCRYPTION_FOLDER + "/keys");
     }
     if (!sources.isEmpty()) {
-      settings.put("encryption.enabled", Boolean.toString(encryption.enabled()));
+      settings.put("encryption.enabled", Objects.toString(encryption.enabled(), "true"));
       settings.put("encryption.key", String.join(",", sources));
     }
     List<EnvVar> variables = new ArrayList<>();

@@ -73,6 +73,8 @@ final class DefinitionsTest {
       assertTrue(field.has("description"), name + " has no description");
       boolean alwaysSet =
           field.has("default")
+              // These two are read as false, and have no default so that a rule can demand them.
+              || List.of("spec.tls.enabled", "spec.auth.enabled").contains(name)
               || schema
                   .path("required")
                   .valueStream()
@@ -91,6 +93,8 @@ final class DefinitionsTest {
             String.class,
             "string",
             boolean.class,
+            "boolean",
+            Boolean.class,
             "boolean",
             int.class,
             "integer",

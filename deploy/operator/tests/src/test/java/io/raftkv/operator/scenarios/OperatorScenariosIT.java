@@ -222,6 +222,9 @@ final class OperatorScenariosIT extends Scenarios {
     assertRefused("cannot shrink", () -> resource.edit("storage: {size: 1Gi}"));
     assertRefused("auth.enabled", () -> resource.edit("users: [{name: ann}]"));
     assertRefused("renewBefore", () -> resource.edit("tls: {validity: 1h, renewBefore: 2h}"));
+    assertRefused("without a key", () -> resource.edit("encryption: {enabled: true}"));
+    assertRefused("switch TLS on", () -> resource.edit("tls: {existingSecret: mine}"));
+    assertRefused("access control on", () -> resource.edit("auth: {existingSecret: mine}"));
     assertRefused("existingClaim", () -> resource.edit("restore: {from: /backups}"));
     Resource admin = new Resource(RIG, "RaftKVUser", cluster.namespace(), "admin");
     assertRefused("belongs to the operator", () -> admin.create("cluster: store"));
