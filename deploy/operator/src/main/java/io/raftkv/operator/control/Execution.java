@@ -117,6 +117,8 @@ record Execution(
         }
       }
     }
-    accounts.deleteAllBut(usernames);
+    for (String uid : file.clusterUids()) {
+      new Accounts(leader(timeline), Scope.mark(uid)).deleteAllBut(() -> usernames);
+    }
   }
 }

@@ -9,7 +9,15 @@ import io.raftkv.operator.plan.Ledger;
 import io.raftkv.operator.plan.Problem;
 import io.raftkv.operator.shape.Names;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class LedgerFile {
   private static final String LEDGER = "ledger.json";
   private static final String CLUSTER = "cluster-uid";
+  private static final String CLUSTERS = "all-cluster-uids";
+  private static final Pattern UID = Pattern.compile("\\S{8,}");
 
   private final Scope scope;
   private @Nullable ConfigMap stored;
@@ -92,6 +102,16 @@ final class LedgerFile {
     return new Ledger(serving, null, retired, null, null, scope.spec().backup().trigger());
   }
 
+  /** Returns the uids of this resource, and of the deleted ones whose data it continues with. */
+  Set<String> clusterUids() {
+    Map<String, String> data = stored == null ? Map.of() : stored.getData();
+    return Stream.of(
+            data.get(CLUSTERS), data.get(CLUSTER), scope.cluster().getMetadata().getUid())
+        .filter(Objects::nonNull)
+        .flatMap(uids -> UID.matcher(uids).results().map(MatchResult::group))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
   void write(Ledger ledger) {
     KubernetesClient client = scope.kube().client();
     ObjectMeta metadata = scope.metadata(scope.names().ledger(), scope.ownersOfData());
@@ -100,6 +120,7 @@ final class LedgerFile {
         new ConfigMapBuilder()
             .withMetadata(metadata)
             .addToData(CLUSTER, scope.cluster().getMetadata().getUid())
+            .addToData(CLUSTERS, String.join(" ", clusterUids()))
             .addToData(LEDGER, client.getKubernetesSerialization().asJson(ledger))
             .build();
     stored = stored == null ? client.resource(map).create() : client.resource(map).update();

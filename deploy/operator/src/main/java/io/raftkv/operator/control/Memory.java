@@ -16,6 +16,9 @@ final class Memory {
   /** The time since which all steps have failed; null if the last one succeeded. */
   @Nullable Instant failingSince;
 
+  /** The generation of the spec for which the store has lost its withdrawn users. */
+  long usersCheckedFor = -1;
+
   /** The last event about a step. */
   String told = "";
 

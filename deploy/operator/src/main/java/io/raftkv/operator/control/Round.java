@@ -95,7 +95,7 @@ final class Round {
     if (!acted) {
       upkeep.tendClaims(inventory, ledger);
     }
-    upkeep.listUsers();
+    tendUsers(inventory, serving, file);
     Step shown = step.action() instanceof Step.Rest ? unfinished(step, ledger) : step;
     problems.addAll(upkeep.problems());
     Stream.ofNullable(backups.problem()).forEach(problems::add);
@@ -112,6 +112,15 @@ final class Round {
     return new Result(
         status,
         acted && !(step.action() instanceof Step.Drain) ? AFTER_STEP : pause(status, conditions));
+  }
+
+  private void tendUsers(Inventory inventory, Sighting serving, LedgerFile file) {
+    upkeep.listUsers();
+    String leader = serving.nodes().leader();
+    Pod pod = leader == null ? null : inventory.pods().get(leader);
+    if (pod != null && Pods.hasAuth(pod)) {
+      upkeep.deleteWithdrawnUsers(serving.requireLeader(), file.clusterUids(), memory);
+    }
   }
 
   private static @Nullable String version(Inventory inventory, String node) {

@@ -39,7 +39,11 @@ record Scope(RaftKVCluster cluster, Kube kube, Instant now) {
 
   /** Returns the mark of this cluster in the names of its API keys. */
   static String mark(RaftKVCluster cluster) {
-    return cluster.getMetadata().getUid().substring(0, 8);
+    return mark(cluster.getMetadata().getUid());
+  }
+
+  static String mark(String uid) {
+    return uid.substring(0, 8);
   }
 
   /** Fails unless the object is missing or is the cluster's own. */

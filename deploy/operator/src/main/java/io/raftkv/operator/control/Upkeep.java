@@ -18,11 +18,16 @@ import io.raftkv.operator.plan.Problem;
 import io.raftkv.operator.plan.Step;
 import io.raftkv.operator.shape.Names;
 import io.raftkv.operator.shape.Surroundings;
+import io.raftkv.operator.store.Accounts;
+import io.raftkv.operator.store.StoreClient;
+import io.raftkv.operator.store.StoreFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -157,6 +162,31 @@ final class Upkeep {
         client.resource(left).delete();
       }
     }
+  }
+
+  /**
+   * Deletes the users whose resources went while the store could not be told: it had no access
+   * control, or its own resource was deleted and its data were kept.
+   */
+  void deleteWithdrawnUsers(StoreClient.Endpoint node, Set<String> clusterUids, Memory memory) {
+    long generation = scope.cluster().getMetadata().getGeneration();
+    if (memory.usersCheckedFor == generation) {
+      return;
+    }
+    try {
+      for (String uid : clusterUids) {
+        new Accounts(node, Scope.mark(uid)).deleteAllBut(this::usernames);
+      }
+      memory.usersCheckedFor = generation;
+    } catch (StoreFault fault) {
+      await("UpdatingUsers", "deleting withdrawn users: " + fault.getMessage());
+    }
+  }
+
+  private Set<String> usernames() {
+    return scope.kube().users(scope.names().cluster()).stream()
+        .map(RaftKVUser::username)
+        .collect(Collectors.toSet());
   }
 
   /** Gives each claim its owners, and lets the claims of the serving nodes grow. */

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -93,7 +94,10 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
           "the cluster " + name + " has no users, because its spec.auth.enabled is false");
     }
     Secret secret = kube.secret(user.secretName());
+    Scope scope = new Scope(cluster, kube, Instant.now());
+    Secrets secrets = new Secrets(scope);
     if (secret != null && !Credentials.belongs(secret, user)) {
+      restrict(scope, secrets, user);
       return new Outcome(
           false,
           "SecretTaken",
@@ -101,8 +105,6 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
               + user.secretName()
               + " exists, and the operator did not make it for this user; delete it, or set another secretName");
     }
-    Scope scope = new Scope(cluster, kube, Instant.now());
-    Secrets secrets = new Secrets(scope);
     Credentials credentials = Credentials.due(secret, user.getSpec(), scope.now());
     Account account = credentials.account(user);
     List<Object> state = List.of(account, Scope.mark(cluster), timeline(cluster));
@@ -117,15 +119,11 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
                 + " already has the name "
                 + user.username());
       }
-      Accounts accounts = accounts(scope, secrets);
-      if (accounts == null) {
-        return new Outcome(false, WAITING, "waiting until the cluster " + name + " serves");
-      }
-      try {
-        accounts.ensure(account);
-      } catch (StoreFault fault) {
-        return new Outcome(
-            false, fault.passes() ? WAITING : "Refused", String.valueOf(fault.getMessage()));
+      // A change that fails halfway leaves neither the old state nor the new one.
+      ensured.invalidate(user.getMetadata().getUid());
+      Outcome failure = change(scope, secrets, accounts -> accounts.ensure(account));
+      if (failure != null) {
+        return failure;
       }
       ensured.put(user.getMetadata().getUid(), state);
     }
@@ -138,6 +136,35 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
         true,
         "CredentialsValid",
         "the store accepts the credentials in the Secret " + user.secretName());
+  }
+
+  /** Takes rights from a user who keeps its earlier credentials. The next round tries again. */
+  private void restrict(Scope scope, Secrets secrets, RaftKVUser user) {
+    if (user.getStatus() != null && user.getStatus().secretName() != null) {
+      ensured.invalidate(user.getMetadata().getUid());
+      Account account = Credentials.stored(null).account(user);
+      Outcome failure = change(scope, secrets, accounts -> accounts.restrict(account));
+      if (failure != null) {
+        LOG.warn(
+            "{}/{}: {}", scope.kube().namespace(), user.getMetadata().getName(), failure.message());
+      }
+    }
+  }
+
+  /** Changes the users of the store. Returns why that has failed, or null. */
+  private @Nullable Outcome change(Scope scope, Secrets secrets, Consumer<Accounts> change) {
+    Accounts accounts = accounts(scope, secrets);
+    if (accounts == null) {
+      return new Outcome(
+          false, WAITING, "waiting until the cluster " + scope.names().cluster() + " serves");
+    }
+    try {
+      change.accept(accounts);
+      return null;
+    } catch (StoreFault fault) {
+      return new Outcome(
+          false, fault.passes() ? WAITING : "Refused", String.valueOf(fault.getMessage()));
+    }
   }
 
   private static @Nullable RaftKVCluster cluster(Kube kube, RaftKVUser user) {

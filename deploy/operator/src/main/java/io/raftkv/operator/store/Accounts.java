@@ -3,10 +3,12 @@ package io.raftkv.operator.store;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.operator.shape.Digests;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -46,16 +48,9 @@ public record Accounts(StoreClient.Endpoint node, String owner) {
     }
     String id = user.path("id").asText();
     String path = USERS + "/" + id;
+    setRights(user, account);
     if (user.path("disabled").asBoolean()) {
       node.call("POST", path + "/enable", null).orThrow();
-    }
-    // The scopes come first, so that a higher role never holds for the old scopes.
-    if (user.has("root")
-        || !Reply.texts(user.path("scopes")).equals(Set.copyOf(account.scopes()))) {
-      node.call("PUT", path + "/scopes", Map.of("scopes", account.scopes())).orThrow();
-    }
-    if (!user.path("role").asText().equals(account.role())) {
-      node.call("PUT", path + "/role", Map.of("role", account.role())).orThrow();
     }
     Reply login = node.login(account.username(), account.password()).join();
     if (login.status() == 401) {
@@ -63,6 +58,70 @@ public record Accounts(StoreClient.Endpoint node, String owner) {
       login = node.login(account.username(), account.password()).join();
     }
     ensureKeys(account, id, login.orThrow().path("token").asText());
+  }
+
+  /** Gives an existing user the account's rights if it has more, and changes no credential. */
+  public void restrict(Account account) {
+    JsonNode user = user(account.username());
+    if (user != null && exceeds(user, account)) {
+      setRights(user, account);
+    }
+  }
+
+  /** Sets the rights. If the store refuses them, a user who would keep more is disabled. */
+  private void setRights(JsonNode user, Account account) {
+    String path = USERS + "/" + user.path("id").asText();
+    try {
+      setRoleAndScopes(path, user, account);
+      for (String role : Reply.texts(user.path("named_roles"))) {
+        node.call("POST", path + "/revoke", Map.of("role", role)).orThrow();
+      }
+    } catch (StoreFault fault) {
+      if (!fault.refusesContent() || !exceeds(node.call("GET", path, null).orThrow(), account)) {
+        throw fault;
+      }
+      node.call("POST", path + "/disable", null).orThrow();
+      throw fault.followedBy("the user is disabled until it can have the rights of its spec");
+    }
+  }
+
+  /**
+   * A lower role comes before the scopes, and a higher one after them. So the user never has a
+   * right that neither the old nor the new spec gives, and no admin gets scopes, which is refused.
+   */
+  private void setRoleAndScopes(String path, JsonNode user, Account account) {
+    JsonNode present = user;
+    Map<String, String> role = Map.of("role", account.role());
+    if (rank(present) > ROLES.indexOf(account.role())) {
+      present = node.call("PUT", path + "/role", role).orThrow();
+    }
+    // The role none is shown with the same empty scopes that otherwise stand for all keys.
+    if (rank(present) < 0
+        || present.has("root")
+        || !Reply.texts(present.path("scopes")).equals(Set.copyOf(account.scopes()))) {
+      present = node.call("PUT", path + "/scopes", Map.of("scopes", account.scopes())).orThrow();
+    }
+    if (!present.path("role").asText().equals(account.role())) {
+      node.call("PUT", path + "/role", role).orThrow();
+    }
+  }
+
+  private static int rank(JsonNode holder) {
+    return ROLES.indexOf(holder.path("role").asText());
+  }
+
+  /** Returns whether the user may do anything that the account does not allow. */
+  private static boolean exceeds(JsonNode user, Account account) {
+    return !user.path("named_roles").isEmpty()
+        || rank(user) > ROLES.indexOf(account.role())
+        || !includes(account.scopes(), Reply.texts(user.path("scopes")));
+  }
+
+  /** Returns whether the wide scopes reach all keys of the narrow ones. */
+  private static boolean includes(Collection<String> wide, Collection<String> narrow) {
+    return wide.isEmpty()
+        || (!narrow.isEmpty()
+            && narrow.stream().allMatch(prefix -> wide.stream().anyMatch(prefix::startsWith)));
   }
 
   private void ensureKeys(Account account, String userId, String token) {
@@ -101,12 +160,8 @@ public record Accounts(StoreClient.Endpoint node, String owner) {
    * its owner's.
    */
   private static boolean covers(JsonNode key, Account account) {
-    Set<String> scopes = Reply.texts(key.path("scopes"));
-    return ROLES.indexOf(key.path("role").asText()) >= ROLES.indexOf(account.role())
-        && (scopes.isEmpty()
-            || (!account.scopes().isEmpty()
-                && account.scopes().stream()
-                    .allMatch(wanted -> scopes.stream().anyMatch(wanted::startsWith))));
+    return rank(key) >= ROLES.indexOf(account.role())
+        && includes(Reply.texts(key.path("scopes")), account.scopes());
   }
 
   /** Deletes the user with its API keys, if it exists. */
@@ -119,13 +174,17 @@ public record Accounts(StoreClient.Endpoint node, String owner) {
 
   /**
    * Deletes the users that the operator once made for this cluster, except the given ones. A backup
-   * brings them back.
+   * brings them back, and a store without access control cannot delete them.
+   *
+   * @param wanted returns the names to keep. It is called after the store was asked, so that it
+   *     includes a user who is created meanwhile
    */
-  public void deleteAllBut(Set<String> usernames) {
+  public void deleteAllBut(Supplier<Set<String>> wanted) {
     Set<String> made =
         keys(KEY_PREFIX + owner + " ").stream()
             .map(key -> key.path("user_id").asText())
             .collect(Collectors.toSet());
+    Set<String> usernames = wanted.get();
     for (JsonNode user : node.call("GET", USERS, null).orThrow()) {
       String name = user.path("username").asText();
       if (made.contains(user.path("id").asText())

@@ -20,4 +20,13 @@ public final class StoreFault extends RuntimeException {
   public boolean passes() {
     return status == 0 || status == 429 || status == 503;
   }
+
+  /** Returns whether the store has judged the request itself, and will refuse it again. */
+  boolean refusesContent() {
+    return status == 400 || status == 409 || status == 413;
+  }
+
+  StoreFault followedBy(String consequence) {
+    return new StoreFault(status, getMessage() + "; " + consequence);
+  }
 }
