@@ -5,11 +5,13 @@
 - {apiGroups: [""], resources: [pods], verbs: [get, list, watch, create, delete]}
 - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [get, list, watch, create, update, delete]}
 - {apiGroups: [""], resources: [secrets], verbs: [get, create, update, delete]}
-- {apiGroups: [""], resources: [configmaps], verbs: [get, create, update]}
-- {apiGroups: [""], resources: [services], verbs: [get, create, patch]}
+# The operator deletes none of the next three. With the admission plugin OwnerReferencesPermissionEnforcement, it
+# needs that right to change their owners.
+- {apiGroups: [""], resources: [configmaps], verbs: [get, create, update, delete]}
+- {apiGroups: [""], resources: [services], verbs: [get, create, patch, delete]}
+- {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch, delete]}
 # The operator reads events to learn why a volume is not bound or not mounted.
 - {apiGroups: [""], resources: [events], verbs: [list, create]}
-- {apiGroups: [policy], resources: [poddisruptionbudgets], verbs: [get, create, patch]}
 - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [get, create, patch, delete]}
 # The operator needs the Lease only in the namespace of --lease-namespace.
 - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [get, create, update, patch]}

@@ -58,6 +58,17 @@ final class OperatorChartTest {
     assertEquals(List.of("leases"), lease.getResources());
   }
 
+  /** The admission plugin OwnerReferencesPermissionEnforcement demands this right. */
+  @Test
+  void theOperatorMayDeleteTheObjectsWhoseOwnersItChanges() throws IOException {
+    for (var rule : Chart.only(render(false, ""), ClusterRole.class, NAME + "-raftkv").getRules()) {
+      boolean changes = rule.getVerbs().contains("update") || rule.getVerbs().contains("patch");
+      if (changes && !rule.getResources().getFirst().endsWith("/status")) {
+        assertTrue(rule.getVerbs().contains("delete"), rule.getResources().toString());
+      }
+    }
+  }
+
   @Test
   void anOperatorForSomeNamespacesHasRightsOnlyThere() throws IOException {
     List<HasMetadata> objects = render(false, "namespaces: [a, b]");

@@ -9,10 +9,9 @@ import io.fabric8.kubernetes.client.extended.leaderelection.LeaderCallbacks;
 import io.javaoperatorsdk.operator.Operator;
 import io.javaoperatorsdk.operator.OperatorException;
 import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
+import io.javaoperatorsdk.operator.api.config.LeaderElectionConfiguration;
 import io.javaoperatorsdk.operator.api.config.LeaderElectionConfigurationBuilder;
 import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
-import io.raftkv.operator.api.RaftKVCluster;
-import io.raftkv.operator.api.RaftKVUser;
 import io.raftkv.operator.control.ClusterReconciler;
 import io.raftkv.operator.control.StoreClients;
 import io.raftkv.operator.control.UserReconciler;
@@ -31,7 +30,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -188,14 +186,15 @@ public final class OperatorMain implements Callable<Integer> {
     // their work themselves.
     config.setRequestRetryBackoffLimit(2);
     KubernetesClient client = new KubernetesClientBuilder().withConfig(config).build();
-    String obstacle =
-        Stream.of(RaftKVCluster.class, RaftKVUser.class)
-            .map(type -> obstacle(client, type))
-            .filter(Objects::nonNull)
-            .findFirst()
-            .orElse(null);
-    if (obstacle != null) {
-      return obstacle;
+    Access access = Access.check(client, namespaces);
+    if (access.obstacle() != null) {
+      return access.obstacle();
+    }
+    for (String namespace : access.refused()) {
+      LogManager.getLogger(OperatorMain.class)
+          .warn(
+              "Kubernetes refuses the operator in the namespace {}, which may be deleted; it is served once the operator has its rights there",
+              namespace);
     }
     Operator operator =
         new Operator(
@@ -203,23 +202,12 @@ public final class OperatorMain implements Callable<Integer> {
               settings
                   .withKubernetesClient(client)
                   .checkingCRDAndValidateLocalModel(false)
-                  .withConcurrentReconciliationThreads(16);
+                  .withConcurrentReconciliationThreads(16)
+                  // A watch that fails is tried again, while the other namespaces are served.
+                  .withStopOnInformerErrorDuringStartup(false)
+                  .withCacheSyncTimeout(Duration.ofSeconds(access.refused().isEmpty() ? 30 : 1));
               if (!alone) {
-                settings.withLeaderElectionConfiguration(
-                    LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(LEASE)
-                        .withLeaseNamespace(
-                            leaseNamespace != null
-                                ? leaseNamespace
-                                : Objects.requireNonNullElse(config.getNamespace(), "default"))
-                        .withIdentity(identity != null ? identity : UUID.randomUUID().toString())
-                        .withLeaderCallbacks(
-                            new LeaderCallbacks(
-                                () -> {},
-                                this::lostLease,
-                                leader ->
-                                    LogManager.getLogger(OperatorMain.class)
-                                        .info("{} holds the Lease", leader)))
-                        .build());
+                settings.withLeaderElectionConfiguration(election(config));
               }
             });
     StoreClients clients = new StoreClients();
@@ -240,6 +228,22 @@ public final class OperatorMain implements Callable<Integer> {
             namespaces.isEmpty() ? "all namespaces" : String.join(", ", namespaces),
             client.getMasterUrl());
     return null;
+  }
+
+  private LeaderElectionConfiguration election(Config config) {
+    return LeaderElectionConfigurationBuilder.aLeaderElectionConfiguration(LEASE)
+        .withLeaseNamespace(
+            leaseNamespace != null
+                ? leaseNamespace
+                : Objects.requireNonNullElse(config.getNamespace(), "default"))
+        .withIdentity(identity != null ? identity : UUID.randomUUID().toString())
+        .withLeaderCallbacks(
+            new LeaderCallbacks(
+                () -> {},
+                this::lostLease,
+                leader ->
+                    LogManager.getLogger(OperatorMain.class).info("{} holds the Lease", leader)))
+        .build();
   }
 
   /**
@@ -266,38 +270,6 @@ public final class OperatorMain implements Callable<Integer> {
                 .withoutMaxAttempts());
     if (!namespaces.isEmpty()) {
       controller.settingNamespaces(Set.copyOf(namespaces));
-    }
-  }
-
-  private static Throwable firstCause(Throwable fault) {
-    Throwable cause = fault.getCause();
-    return cause == null ? fault : firstCause(cause);
-  }
-
-  private @Nullable String obstacle(KubernetesClient client, Class<? extends HasMetadata> type) {
-    try {
-      var _ =
-          namespaces.isEmpty()
-              ? client.resources(type).inAnyNamespace().list()
-              : client.resources(type).inNamespace(namespaces.getFirst()).list();
-      return null;
-    } catch (KubernetesClientException fault) {
-      return switch (fault.getCode()) {
-        case 404 ->
-            "Kubernetes does not know the resource "
-                + type.getSimpleName()
-                + "; install the chart with operator.enabled=true";
-        case 401, 403 ->
-            "Kubernetes refuses the operator: "
-                + fault.getStatus().getMessage()
-                + "; give it the rights of the chart's operator-rules.yaml, or choose a --namespace";
-        default ->
-            "no list of resources comes from "
-                + client.getMasterUrl()
-                + " ("
-                + firstCause(fault)
-                + "); check --kubeconfig";
-      };
     }
   }
 }

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
   private static final Logger LOG = LogManager.getLogger(ClusterReconciler.class);
-  private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Duration BLOCKED = Duration.ofSeconds(5);
 
   private final StoreClients clients;
@@ -87,7 +86,7 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
           kube.namespace(),
           cached.getMetadata().getName(),
           Kube.describe(fault));
-      return UpdateControl.<RaftKVCluster>noUpdate().rescheduleAfter(RETRY);
+      return UpdateControl.<RaftKVCluster>noUpdate().rescheduleAfter(Kube.pauseAfter(fault));
     }
   }
 

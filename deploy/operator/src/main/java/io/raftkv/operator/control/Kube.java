@@ -18,6 +18,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.raftkv.operator.api.RaftKVUser;
 import io.raftkv.operator.shape.Names;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
@@ -209,6 +210,11 @@ record Kube(KubernetesClient client, String namespace) {
   /** Returns whether the operator made the object for this cluster. */
   static boolean belongs(HasMetadata object, Names names) {
     return object.getMetadata().getLabels().entrySet().containsAll(names.owned().entrySet());
+  }
+
+  /** Returns the time until the next try. The rights in a deleted namespace may never return. */
+  static Duration pauseAfter(KubernetesClientException fault) {
+    return Duration.ofSeconds(fault.getCode() == 403 ? 30 : 1);
   }
 
   /** Returns the API server's own words for a refusal, or the cause of a failed connection. */

@@ -77,6 +77,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
           kube.namespace(),
           cached.getMetadata().getName(),
           Kube.describe(fault));
+      pause = Kube.pauseAfter(fault);
     }
     return UpdateControl.<RaftKVUser>noUpdate().rescheduleAfter(pause);
   }
@@ -246,6 +247,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
           kube.namespace(),
           user.getMetadata().getName(),
           Kube.describe(fault));
+      return DeleteControl.noFinalizerRemoval().rescheduleAfter(Kube.pauseAfter(fault));
     }
     return DeleteControl.noFinalizerRemoval().rescheduleAfter(RETRY);
   }

@@ -103,6 +103,9 @@ final class ControlPlane implements AutoCloseable {
             "--cert-dir=" + folder,
             "--token-auth-file=" + folder.resolve("tokens.csv"),
             "--authorization-mode=RBAC",
+            // These plugins are off by default, but common in hardened clusters.
+            "--enable-admission-plugins=OwnerReferencesPermissionEnforcement,"
+                + "DenyServiceExternalIPs,LimitPodHardAntiAffinityTopology,NodeRestriction",
             "--service-account-issuer=https://kubernetes.default.svc",
             "--service-account-key-file=" + folder.resolve("accounts.key"),
             "--service-account-signing-key-file=" + folder.resolve("accounts.key"),

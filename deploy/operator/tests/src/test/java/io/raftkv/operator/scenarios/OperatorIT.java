@@ -26,7 +26,10 @@ final class OperatorIT {
   @BeforeAll
   static void installTheOperator() throws IOException {
     RIG.createNamespace(CLUSTER.namespace());
-    Operator.install(RIG, CLUSTER.namespace());
+    RIG.createNamespace("deleted");
+    Operator.install(RIG, "deleted", CLUSTER.namespace());
+    // The operator loses its rights there, and must still start after each kill.
+    RIG.client().namespaces().withName("deleted").delete();
   }
 
   @Test
@@ -97,7 +100,8 @@ final class OperatorIT {
   }
 
   private static void scaleUp(StoreClient reader) throws IOException {
-    CLUSTER.edit("replicas: 5");
+    // A change of the owners needs further rights under the rig's admission plugins.
+    CLUSTER.edit("{replicas: 5, storage: {whenDeleted: Delete}}");
     Await.until(Rig.PATIENCE, "a fourth pod", () -> CLUSTER.pods().size() > 3);
     RIG.faults().kill(CLUSTER.pod(reader.leader()));
     RIG.faults().killApiServer();
