@@ -11,6 +11,9 @@ spec:
   selector:
     matchLabels: {{- include "raftkv.selector" . | nindent 6 }}
       app.kubernetes.io/component: peers
+    # The Service of a RaftKVCluster with the name of this release has the same labels.
+    matchExpressions:
+      - {key: app.kubernetes.io/managed-by, operator: NotIn, values: [raftkv-operator]}
   endpoints:
     - port: http
       path: /metrics

@@ -261,6 +261,8 @@ final class KubernetesTest {
     assertEquals("db-raftkv.db.svc", scraped.getTlsConfig().getServerName());
     assertEquals("certificates", scraped.getTlsConfig().getCa().getSecret().getName());
     assertNotNull(scraped.getTlsConfig().getKeySecret());
+    var selector = Chart.only(full, ServiceMonitor.class, "db-raftkv").getSpec().getSelector();
+    assertEquals(List.of("raftkv-operator"), selector.getMatchExpressions().getFirst().getValues());
     // The alerts expect this name: see deploy/monitoring/rules.
     assertEquals("raftkv-db", scraped.getRelabelings().getFirst().getReplacement());
   }

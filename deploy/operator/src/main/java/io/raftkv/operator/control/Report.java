@@ -250,7 +250,7 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
     Ledger ledger = situation.ledger();
     Ledger.Timeline timeline = ledger.serving();
     String selector =
-        (timeline == null ? names.labels() : names.labels(timeline.number()))
+        (timeline == null ? names.owned() : names.labels(timeline.number()))
             .entrySet().stream()
                 .map(label -> label.getKey() + "=" + label.getValue())
                 .collect(Collectors.joining(","));

@@ -90,7 +90,8 @@ final class Upkeep {
               ? client.resource(service).get()
               : null;
       if (present == null
-          || !present.getSpec().getSelector().equals(service.getSpec().getSelector())) {
+          || !Integer.toString(timeline)
+              .equals(present.getSpec().getSelector().get(Names.TIMELINE))) {
         throw refusal;
       }
       problems.add(Problem.Kind.STEP.because(Kube.describe(refusal)));

@@ -45,6 +45,15 @@ public record Names(String namespace, String cluster) {
   public static final int HTTP_PORT = 8080;
 
   static final String APPLICATION = "app.kubernetes.io/name";
+
+  /**
+   * The value of {@link #APPLICATION} on the nodes' pods. A release of the chart selects all pods
+   * that have the value raftkv and its own name as the instance. The chart cannot add a label
+   * without cutting off its running pods. No selector of the operator has this label, so the
+   * selectors also find pods with the earlier value.
+   */
+  static final String NODE_APPLICATION = "raftkv-node";
+
   static final int RAFT_PORT = 7000;
 
   /** Returns the names that belong to a cluster. */
@@ -134,16 +143,9 @@ public record Names(String namespace, String cluster) {
     return new TreeMap<>(Map.of(INSTANCE, cluster, MANAGED_BY, OPERATOR));
   }
 
-  /** Returns the labels of the nodes of all timelines. */
-  public Map<String, String> labels() {
-    Map<String, String> labels = owned();
-    labels.put(APPLICATION, "raftkv");
-    return labels;
-  }
-
-  /** Returns the labels of the nodes of one timeline. */
+  /** Returns the labels that select the nodes of one timeline. */
   public Map<String, String> labels(int timeline) {
-    Map<String, String> labels = labels();
+    Map<String, String> labels = owned();
     labels.put(TIMELINE, Integer.toString(timeline));
     return labels;
   }
@@ -153,7 +155,8 @@ public record Names(String namespace, String cluster) {
     return new ObjectMetaBuilder()
         .withNamespace(namespace)
         .withName(name)
-        .withLabels(labels())
+        .withLabels(owned())
+        .addToLabels(APPLICATION, "raftkv")
         .build();
   }
 

@@ -84,6 +84,7 @@ public record Pods(Names names, ClusterSpec spec) {
     String node = names.node(timeline.number(), ordinal);
     Pod pod = template(timeline.number());
     ObjectMeta own = names.metadata(node, timeline.number(), ordinal);
+    own.getLabels().put(Names.APPLICATION, Names.NODE_APPLICATION);
     own.getLabels().put(Names.REVISION, shape.revision());
     pod.getMetadata().getLabels().forEach(own.getLabels()::putIfAbsent);
     own.getAnnotations().putAll(pod.getMetadata().getAnnotations());
@@ -158,6 +159,7 @@ public record Pods(Names names, ClusterSpec spec) {
         .putAll(Map.of(Names.APPLICATION, "raftkv-restore-check", Names.REVISION, revision));
     own.setAnnotations(pod.getMetadata().getAnnotations());
     pod.getMetadata().getLabels().forEach(own.getLabels()::putIfAbsent);
+    own.getLabels().remove(Names.TIMELINE); // with this label, the pod would count as a node
     pod.setMetadata(own);
     pod.getSpec().setContainers(List.of(restore));
     pod.getSpec().setRestartPolicy("OnFailure");

@@ -52,7 +52,7 @@ public record Surroundings(Names names, ClusterSpec spec) {
         .withNewSpec()
         .withClusterIP("None")
         .withPublishNotReadyAddresses(true)
-        .withSelector(names.labels())
+        .withSelector(names.owned())
         .withPorts(clientPorts())
         .addToPorts(port("raft", Names.RAFT_PORT))
         .endSpec()
@@ -93,7 +93,14 @@ public record Surroundings(Names names, ClusterSpec spec) {
 
   /** Returns the policy that lets only the nodes connect to the Raft ports. */
   public NetworkPolicy networkPolicy() {
-    LabelSelector nodes = new LabelSelectorBuilder().withMatchLabels(names.labels()).build();
+    LabelSelector nodes = 
+        new LabelSelectorBuilder()
+            .withMatchLabels(names.owned())
+            .addNewMatchExpression()
+            .withKey(Names.TIMELINE)
+            .withOperator("Exists")
+            .endMatchExpression()
+            .build();
     return new NetworkPolicyBuilder()
         .withMetadata(names.metadata(names.cluster()))
         .withNewSpec()

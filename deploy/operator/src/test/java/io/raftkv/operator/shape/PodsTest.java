@@ -16,6 +16,7 @@ import io.raftkv.operator.plan.Shape;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +156,33 @@ final class PodsTest {
       })
   void refusesSettingsThatWouldBreakTheCluster(String fields, String cause) {
     assertTrue(String.valueOf(Environment.objection(Specs.cluster(fields))).contains(cause));
+  }
+
+  @Test
+  void aReleaseOfTheChartWithTheSameNameSharesNoPods() {
+    Map<String, String> chart = Map.of(Names.APPLICATION, "raftkv", Names.INSTANCE, "store");
+    String fields = "{restore: {from: /a}, podLabels: {raftkv.io/timeline: '2'}}";
+    Map<String, String> node = founder(fields).getMetadata().getLabels();
+    Map<String, String> check = pods(fields).check("a").getMetadata().getLabels();
+    assertFalse(selects(chart, node) || selects(chart, check));
+    assertFalse(selects(NAMES.labels(2), check));
+
+    Map<String, String> earlierNode = new TreeMap<>(node);
+    earlierNode.putAll(chart);
+    Surroundings surroundings = new Surroundings(NAMES, Specs.cluster(""));
+    for (Map<String, String> selector :
+        List.of(
+            surroundings.clientService(2).getSpec().getSelector(),
+            surroundings.peerService().getSpec().getSelector(),
+            surroundings.budget(2, 2).getSpec().getSelector().getMatchLabels(),
+            surroundings.networkPolicy().getSpec().getPodSelector().getMatchLabels())) {
+      assertFalse(selects(selector, chart));
+      assertTrue(selects(selector, node) && selects(selector, earlierNode));
+    }
+  }
+
+  private static boolean selects(Map<String, String> selector, Map<String, String> labels) {
+    return labels.entrySet().containsAll(selector.entrySet());
   }
 
   @Test
