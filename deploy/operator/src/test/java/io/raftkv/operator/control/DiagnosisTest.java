@@ -15,6 +15,7 @@ import io.raftkv.operator.api.Specs;
 import io.raftkv.operator.plan.Problem;
 import io.raftkv.operator.store.Reply;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -141,7 +142,7 @@ final class DiagnosisTest {
     pod.getStatus().setPhase("Succeeded");
     assertTrue(text(diagnosis.ofPod(pod)).startsWith("NodeStopping"));
     pod.getStatus().setPhase("Pending");
-    pod.addFinalizer("example.com/hold");
+    pod.getMetadata().setFinalizers(List.of("example.com/hold"));
     assertTrue(text(diagnosis.ofPod(pod)).startsWith("NodeStopping"));
   }
 
