@@ -31,7 +31,8 @@ final class AccessTest {
 
   @Test
   void theOperatorStartsAsLongAsOneNamespaceAdmitsIt() throws IOException {
-    HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     server.createContext("/", AccessTest::answer);
     server.start();
     Config config =

@@ -105,8 +105,7 @@ final class LedgerFile {
   /** Returns the uids of this resource, and of the deleted ones whose data it continues with. */
   Set<String> clusterUids() {
     Map<String, String> data = stored == null ? Map.of() : stored.getData();
-    return Stream.of(
-            data.get(CLUSTERS), data.get(CLUSTER), scope.cluster().getMetadata().getUid())
+    return Stream.of(data.get(CLUSTERS), data.get(CLUSTER), scope.cluster().getMetadata().getUid())
         .filter(Objects::nonNull)
         .flatMap(uids -> UID.matcher(uids).results().map(MatchResult::group))
         .collect(Collectors.toCollection(TreeSet::new));

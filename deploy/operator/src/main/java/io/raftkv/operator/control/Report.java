@@ -186,7 +186,7 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
             && serving().nodes().contains(node)
             && LOSSES.contains(Objects.requireNonNull(node.problem()).kind());
     return undecided
-        ? node.describe()
+        ? node.describe().replaceFirst("\\.$", "")
             + "; if its data are lost for good, annotate the pod with "
             + Names.REPLACE
             + "=true"

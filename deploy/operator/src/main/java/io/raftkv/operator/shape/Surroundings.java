@@ -93,7 +93,7 @@ public record Surroundings(Names names, ClusterSpec spec) {
 
   /** Returns the policy that lets only the nodes connect to the Raft ports. */
   public NetworkPolicy networkPolicy() {
-    LabelSelector nodes = 
+    LabelSelector nodes =
         new LabelSelectorBuilder()
             .withMatchLabels(names.owned())
             .addNewMatchExpression()

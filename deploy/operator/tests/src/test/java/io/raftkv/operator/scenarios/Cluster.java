@@ -96,7 +96,8 @@ record Cluster(Rig rig, String namespace) {
 
   List<Pod> pods() {
     return rig.pods(
-        namespace, Map.of("app.kubernetes.io/name", "raftkv-node", "app.kubernetes.io/instance", NAME));
+        namespace,
+        Map.of("app.kubernetes.io/name", "raftkv-node", "app.kubernetes.io/instance", NAME));
   }
 
   List<String> podNames() {
