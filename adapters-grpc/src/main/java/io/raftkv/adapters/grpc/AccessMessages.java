@@ -1,12 +1,15 @@
 package io.raftkv.adapters.grpc;
 
 import com.google.protobuf.ByteString;
+import io.raftkv.application.api.Accounts;
 import io.raftkv.application.problem.AccountProblems;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.key.Key;
+import io.raftkv.protocol.v1.AddUserRequest;
 import io.raftkv.protocol.v1.ApiKey;
+import io.raftkv.protocol.v1.SetUserRoleRequest;
 import io.raftkv.protocol.v1.User;
 import java.util.List;
 import java.util.UUID;
@@ -15,13 +18,16 @@ import java.util.UUID;
  * Converts users, API keys, roles and scopes. Methods that read messages throw {@link CallFault}.
  */
 final class AccessMessages {
+  /** The number of {@code ROLE_NONE}, which only users can have. */
+  private static final int NO_ROLE = 4;
+
   private AccessMessages() {}
 
   static User user(io.raftkv.domain.access.User user) {
     return User.newBuilder()
         .setId(user.id().toString())
         .setName(user.name())
-        .setRole(role(user.role()))
+        .setRoleValue(user.hasNoRole() ? NO_ROLE : role(user.role()).getNumber())
         .addAllScopes(scopes(user.scope()))
         .setRoot(root(user.scope()))
         .setDisabled(user.disabled())
@@ -62,9 +68,25 @@ final class AccessMessages {
       case ROLE_READ -> Role.READ;
       case ROLE_WRITE -> Role.WRITE;
       case ROLE_ADMIN -> Role.ADMIN;
-      case ROLE_UNSPECIFIED, UNRECOGNIZED ->
-          throw CallFault.invalid("invalid_role", "role is one of read, write and admin");
+      default -> throw CallFault.invalid("invalid_role", "role is one of read, write and admin");
     };
+  }
+
+  static Accounts.NewUser newUser(AddUserRequest request, int maxKeyBytes) {
+    boolean hasNoRole = request.getRoleValue() == NO_ROLE;
+    Role role = hasNoRole ? Role.READ : role(request.getRole());
+    Scope scope = scope(request.getScopesList(), request.getRoot(), maxKeyBytes);
+    if (hasNoRole && !scope.isAll()) {
+      throw CallFault.invalid(
+          "invalid_scope",
+          "a user with the role none has no scopes and no root; give another role");
+    }
+    return new Accounts.NewUser(
+        request.getName(), request.getPassword(), role, hasNoRole ? Scope.NONE : scope);
+  }
+
+  static boolean removesRole(SetUserRoleRequest request) {
+    return request.getRoleValue() == NO_ROLE;
   }
 
   private static List<ByteString> scopes(Scope scope) {

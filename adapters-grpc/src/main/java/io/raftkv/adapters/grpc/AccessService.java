@@ -219,15 +219,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
         client,
         answer ->
             answer.respond(
-                accounts()
-                    .addUser(
-                        caller(),
-                        new Accounts.NewUser(
-                            request.getName(),
-                            request.getPassword(),
-                            AccessMessages.role(request.getRole()),
-                            AccessMessages.scope(
-                                request.getScopesList(), request.getRoot(), maxKeyBytes))),
+                accounts().addUser(caller(), AccessMessages.newUser(request, maxKeyBytes)),
                 reply ->
                     AddUserResponse.newBuilder()
                         .setUser(AccessMessages.user(done(reply)))
@@ -253,9 +245,13 @@ final class AccessService extends AccessGrpc.AccessImplBase {
         client,
         answer ->
             answer.respond(
-                accounts()
-                    .setRole(
-                        caller(), userId(request.getId()), AccessMessages.role(request.getRole())),
+                AccessMessages.removesRole(request)
+                    ? accounts().removeRole(caller(), userId(request.getId()))
+                    : accounts()
+                        .setRole(
+                            caller(),
+                            userId(request.getId()),
+                            AccessMessages.role(request.getRole())),
                 reply ->
                     SetUserRoleResponse.newBuilder()
                         .setUser(AccessMessages.user(done(reply)))

@@ -146,6 +146,21 @@ final class AccessTest {
   }
 
   @Test
+  void aUserWithoutARoleIsShownAsThatAndGetsNoHiddenRole() {
+    int none = 4;
+    String id = add("ben", Role.ROLE_WRITE).getId();
+    SetUserRoleRequest.Builder request = SetUserRoleRequest.newBuilder().setId(id);
+    assertEquals(
+        none, admin().setUserRole(request.setRoleValue(none).build()).getUser().getRoleValue());
+    assertEquals(
+        "INVALID_ARGUMENT invalid_role",
+        codes(() -> admin().setUserRole(request.setRole(Role.ROLE_WRITE).build())));
+    AddUserRequest eve =
+        AddUserRequest.newBuilder().setName("eve").setPassword(PASSWORD).setRoleValue(none).build();
+    assertEquals(none, admin().addUser(eve).getUser().getRoleValue());
+  }
+
+  @Test
   void changesOfAUserTakeEffectAtOnce() {
     String id = add("ben", Role.ROLE_WRITE).getId();
     Channel ben = by(login("ben", PASSWORD).getToken());

@@ -187,12 +187,12 @@ public final class AccountService implements Accounts {
 
   @Override
   public CompletableFuture<AccountReply<User>> setRole(Caller.Known caller, UUID id, Role role) {
-    return changed(
-        caller,
-        "set_role " + AuditNotes.word(role),
-        id,
-        new AccessChange.SetRole(id, role, clock.millis()),
-        now -> now.user(id));
+    return new UserRights(directory, clock, caller, id).setRole(role);
+  }
+
+  @Override
+  public CompletableFuture<AccountReply<User>> removeRole(Caller.Known caller, UUID id) {
+    return new UserRights(directory, clock, caller, id).removeRole();
   }
 
   @Override
@@ -200,12 +200,7 @@ public final class AccountService implements Accounts {
     AccountReply<User> invalid = invalid(Role.READ, scope);
     return invalid != null
         ? CompletableFuture.completedFuture(invalid)
-        : changed(
-            caller,
-            "set_scopes",
-            id,
-            new AccessChange.SetScope(id, scope, clock.millis()),
-            now -> now.user(id));
+        : new UserRights(directory, clock, caller, id).setScope(scope);
   }
 
   @Override

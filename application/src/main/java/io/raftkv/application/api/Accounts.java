@@ -77,10 +77,13 @@ public interface Accounts {
   /** Deletes a user and its API keys, and returns the user's id. */
   CompletableFuture<AccountReply<UUID>> deleteUser(Caller caller, UUID id);
 
-  /** Changes a user's role. */
+  /** Changes a user's role. A user who {@linkplain User#hasNoRole has none} needs a scope first. */
   CompletableFuture<AccountReply<User>> setRole(Caller.Known caller, UUID id, Role role);
 
-  /** Changes which keys a user may reach. */
+  /** Takes a user's role and scope, so that only its named roles remain. */
+  CompletableFuture<AccountReply<User>> removeRole(Caller.Known caller, UUID id);
+
+  /** Changes which keys a user may reach. A user without a role may then read them. */
   CompletableFuture<AccountReply<User>> setScope(Caller.Known caller, UUID id, Scope scope);
 
   /** Disables or enables a user. */

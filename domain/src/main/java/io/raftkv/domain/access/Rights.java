@@ -1,6 +1,11 @@
 package io.raftkv.domain.access;
 
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 
 /**
  * The actions and keys that a caller is allowed.
@@ -48,6 +53,18 @@ public record Rights(Role role, KeyRanges readable, KeyRanges writable) {
     return other.role.includes(role)
         && readable.isWithin(other.readable)
         && writable.isWithin(other.writable);
+  }
+
+  /** Returns the readable and the writable keys as permissions. */
+  public List<Permission> permissions() {
+    Set<KeyRange> onlyWritable = new LinkedHashSet<>(writable.parts());
+    List<Permission> all = new ArrayList<>();
+    for (KeyRange range : readable.parts()) {
+      boolean writes = onlyWritable.remove(range);
+      all.add(new Permission(writes ? Permission.Type.READ_WRITE : Permission.Type.READ, range));
+    }
+    onlyWritable.forEach(range -> all.add(new Permission(Permission.Type.WRITE, range)));
+    return all;
   }
 
   /** Returns the keys with which the caller may perform the action. */

@@ -87,6 +87,14 @@ public record User(
     return role == Role.ADMIN || roles.contains(NamedRole.ROOT);
   }
 
+  /**
+   * Returns whether the user reaches only the keys of its named roles. The APIs then show the role
+   * {@code none}.
+   */
+  public boolean hasNoRole() {
+    return scope.equals(Scope.NONE);
+  }
+
   /** Returns whether the text is a valid name: 1 to 64 ASCII letters, digits, or any of . _ @ - */
   public static boolean isName(String text) {
     if (text.isEmpty() || text.length() > NAME_CHARS_MAX) {

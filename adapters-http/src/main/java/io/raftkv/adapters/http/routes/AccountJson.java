@@ -7,10 +7,12 @@ import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Caller;
 import io.raftkv.domain.access.ApiKey;
+import io.raftkv.domain.access.Rights;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRanges;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +31,7 @@ final class AccountJson {
   static void user(JsonGenerator json, User user) throws IOException {
     json.writeStringField("id", user.id().toString());
     json.writeStringField("username", user.name());
-    json.writeStringField("role", isWithoutKeys(user) ? NO_ROLE : text(user.role()));
+    json.writeStringField("role", user.hasNoRole() ? NO_ROLE : text(user.role()));
     json.writeStringField("created_at", time(user.createdMillis()));
     json.writeStringField("updated_at", time(user.updatedMillis()));
     json.writeBooleanField("disabled", user.disabled());
@@ -41,13 +43,26 @@ final class AccountJson {
     json.writeEndArray();
   }
 
-  /** Writes the rights of the credential. An API key may have fewer rights than its user. */
+  /**
+   * Writes the rights of the credential. An API key may have fewer rights than its user. The role
+   * is the one that holds for all of the scopes, and the permissions include those of named roles.
+   */
   static void credential(JsonGenerator json, Caller.Known caller) throws IOException {
     json.writeObjectFieldStart("credential");
-    json.writeStringField("role", text(caller.principal().role()));
+    Rights rights = caller.principal().rights();
+    Scope scope = caller.principal().scope();
+    boolean isAdmin = rights.role() == Role.ADMIN;
+    json.writeStringField("role", isAdmin ? text(Role.ADMIN) : roleFor(scope.ranges(), rights));
     time(json, "expires_at", caller.expiresMillis() == Long.MAX_VALUE ? 0 : caller.expiresMillis());
-    scopes(json, caller.principal().scope());
+    scopes(json, isAdmin && scope.root() == null ? Scope.ALL : scope);
+    RoleRoutes.write(json, rights.permissions());
     json.writeEndObject();
+  }
+
+  private static String roleFor(KeyRanges keys, Rights rights) {
+    return keys.isEmpty()
+        ? NO_ROLE
+        : text(keys.isWithin(rights.writable()) ? Role.WRITE : Role.READ);
   }
 
   /** Writes the fields of an API key without its secret text. A key never changes once created. */
@@ -91,14 +106,17 @@ final class AccountJson {
     return Instant.ofEpochMilli(millis).toString();
   }
 
-  /** Returns whether the user reaches only the keys of its named roles. */
-  private static boolean isWithoutKeys(User user) {
-    return user.scope().equals(Scope.NONE);
-  }
-
-  /** Returns whether a new user is to reach only the keys of its named roles. */
+  /** Returns whether a user is to reach only the keys of its named roles. */
   static boolean isWithoutKeys(JsonNode body) {
     return NO_ROLE.equals(Requests.text(body, "role"));
+  }
+
+  /** Returns the scope of a new user with the role none, for which the body must name no keys. */
+  static Scope noScope(JsonNode body, int maxKeyBytes) {
+    if (!userScope(body, maxKeyBytes).isAll()) {
+      throw invalidScope("a user with the role none has no scopes and no root; give another role");
+    }
+    return Scope.NONE;
   }
 
   private static String text(Role role) {

@@ -64,8 +64,10 @@ final class AccountRoutes {
         call,
         sessions.me(call.knownCaller()),
         user ->
-            call.json(
-                200,
+            call.longJson(
+                RoleRoutes.bytes(call.knownCaller().rights().permissions())
+                    + 12L * user.scope().bytes()
+                    + 70L * user.roles().size(),
                 json -> {
                   AccountJson.user(json, user);
                   AccountJson.credential(json, call.knownCaller());

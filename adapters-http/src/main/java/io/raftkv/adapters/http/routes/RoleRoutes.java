@@ -42,7 +42,7 @@ final class RoleRoutes {
   private static void list(Call call, List<NamedRole> all) {
     long bytes = PART_BYTES;
     for (NamedRole role : all) {
-      bytes += bytes(role);
+      bytes += bytes(role.permissions());
     }
     long sum = bytes;
     call.onWorker(
@@ -58,9 +58,10 @@ final class RoleRoutes {
                 }));
   }
 
-  private static long bytes(NamedRole role) {
+  /** Returns the approximate size of the permissions as JSON. */
+  static long bytes(List<Permission> permissions) {
     long bytes = PART_BYTES;
-    for (Permission permission : role.permissions()) {
+    for (Permission permission : permissions) {
       bytes += PART_BYTES + 6L * permission.range().boundBytes();
     }
     return bytes;
@@ -68,8 +69,13 @@ final class RoleRoutes {
 
   private static void write(JsonGenerator json, NamedRole role) throws IOException {
     json.writeStringField("name", role.name());
+    write(json, role.permissions());
+  }
+
+  /** Writes the field with the permissions. */
+  static void write(JsonGenerator json, List<Permission> permissions) throws IOException {
     json.writeArrayFieldStart(PERMISSIONS);
-    for (Permission permission : role.permissions()) {
+    for (Permission permission : permissions) {
       json.writeStartObject();
       json.writeStringField(
           ACCESS,

@@ -9,7 +9,6 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Roles;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.Role;
-import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import java.util.List;
 import java.util.Set;
@@ -85,7 +84,9 @@ final class UserRoutes {
                   AccountJson.required(body, "username"),
                   AccountJson.required(body, PASSWORD),
                   alone ? Role.READ : AccountJson.role(body),
-                  alone ? Scope.NONE : AccountJson.userScope(body, call.options().maxKeyBytes()));
+                  alone
+                      ? AccountJson.noScope(body, call.options().maxKeyBytes())
+                      : AccountJson.userScope(body, call.options().maxKeyBytes()));
           AccountAnswers.await(
               call, accounts.addUser(call.knownCaller(), user), added -> answer(call, 201, added));
         });
@@ -106,7 +107,9 @@ final class UserRoutes {
           Requests.refuseUnknown(body, ROLE_FIELDS);
           AccountAnswers.await(
               call,
-              accounts.setRole(call.knownCaller(), id, AccountJson.role(body)),
+              AccountJson.isWithoutKeys(body)
+                  ? accounts.removeRole(call.knownCaller(), id)
+                  : accounts.setRole(call.knownCaller(), id, AccountJson.role(body)),
               user -> answer(call, 200, user));
         });
   }

@@ -12,6 +12,8 @@ const ROLES = [
   ['admin', 'admin: everything'],
 ];
 
+const NO_ROLE = ['none', 'none: only its named roles'];
+
 const LIVES = [['720h', '30 days'], ['2160h', '90 days'], ['8760h', 'a year'], ['', 'until it is revoked']];
 
 /** Fills the page and returns its title. */
@@ -99,7 +101,7 @@ function keyRow(key, load) {
   return el('tr', { class: key.disabled && 'off' },
     el('th', { scope: 'row' }, key.name || '(no name)', key.owner && el('small', {}, `of ${key.owner}`),
       key.disabled && el('span', { class: 'badge warned' }, 'no longer good')),
-    el('td', {}, key.role), el('td', { class: 'long' }, reach(key)), el('td', { class: 'whole' }, moment(key.last_used)),
+    el('td', {}, key.role), el('td', { class: 'long' }, key.scopes.length === 0 ? 'those of its owner' : reach(key)), el('td', { class: 'whole' }, moment(key.last_used)),
     el('td', { class: 'whole' }, moment(key.expires_at)),
     el('td', { class: 'actions' },
       button('Revoke…', () => confirm({
@@ -117,12 +119,19 @@ function roles({ role, named_roles: names = [] }) {
   return [...own, ...names.map((name) => el('span', { class: 'badge' }, name))];
 }
 
-function reach({ role, scopes, root }) {
-  if (root !== undefined) {
-    return ['a store of its own below ', el('code', { class: 'scope' }, keyText(root))];
+function reach({ role, scopes, root, named_roles: names = [] }) {
+  if (names.includes('root')) {
+    return 'all, as an admin';
   }
   if (role === 'none') {
-    return 'those of its named roles';
+    return names.length > 0 ? 'those of its named roles' : 'none';
+  }
+  return [ownReach(role, scopes, root), names.length > 0 && ', and those of its named roles'].filter(Boolean).flat();
+}
+
+function ownReach(role, scopes, root) {
+  if (root !== undefined) {
+    return ['a store of its own below ', el('code', { class: 'scope' }, keyText(root))];
   }
   if (role === 'admin' || scopes.length === 0) {
     return 'all';
@@ -131,9 +140,9 @@ function reach({ role, scopes, root }) {
 }
 
 /** Returns the form fields for a role and scopes. A user with a root has no other scopes. */
-function rights({ role, scopes, root }) {
+function rights({ role, scopes, root }, choices) {
   return [
-    { name: 'role', label: 'Role', type: 'select', choices: ROLES.filter(([name]) => may(name)), value: role },
+    { name: 'role', label: 'Role', type: 'select', choices, value: role },
     root === undefined && {
       name: 'scopes', label: 'Only keys that begin with', type: 'lines', value: scopes.join('\n'),
       hint: 'One beginning to a line, such as team-a/. Leave it empty for all keys.',
@@ -151,7 +160,7 @@ function askNewUser(load) {
     fields: [
       { name: 'username', label: 'Username', required: true, autocapitalize: 'off' },
       { name: 'password', label: 'Password', type: 'password', autocomplete: 'new-password', required: true, hint: 'At least 8 characters.' },
-      ...rights({ role: 'read', scopes: [] }),
+      ...rights({ role: 'read', scopes: [] }, [...ROLES, NO_ROLE]),
     ],
     yes: 'Add',
     async act({ username, password, role, scopes }) {
@@ -164,14 +173,20 @@ function askNewUser(load) {
 function askUser(user, load) {
   confirm({
     title: `What ${user.username} may do`,
-    fields: rights(user),
+    fields: rights(user, [...ROLES, NO_ROLE]),
     yes: 'Save',
     async act({ role, scopes }) {
       const path = `auth/users/${user.id}`;
-      if (scopes !== undefined && scopes.replaceAll('\r\n', '\n') !== user.scopes.join('\n')) {
+      // A lower role comes before the scopes and a higher one after them, so that no right holds in between.
+      const rank = (name) => ROLES.findIndex(([each]) => each === name);
+      if (rank(role) < rank(user.role)) {
+        await json('PUT', `${path}/role`, { body: { role } });
+      }
+      if (role !== 'none' && scopes !== undefined
+        && (user.role === 'none' || scopes.replaceAll('\r\n', '\n') !== user.scopes.join('\n'))) {
         await json('PUT', `${path}/scopes`, { body: { scopes: scopesOf(scopes) } });
       }
-      if (role !== user.role) {
+      if (rank(role) > rank(user.role)) {
         await json('PUT', `${path}/role`, { body: { role } });
       }
       await load();
@@ -198,7 +213,7 @@ async function askNewKey(load) {
     title: 'Make an API key',
     fields: [
       { name: 'name', label: 'Name', hint: 'What it is for, so that others dare to revoke it.', required: true },
-      ...rights({ role: 'read', scopes: current().scopes }),
+      ...rights({ role: 'read', scopes: current().scopes }, ROLES.filter(([name]) => may(name))),
       { name: 'expires', label: 'It is good for', type: 'select', choices: LIVES, value: '2160h' },
     ],
     yes: 'Make',

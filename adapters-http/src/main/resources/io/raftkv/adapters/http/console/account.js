@@ -8,7 +8,7 @@ import { current, isByToken, signIn } from './session.js';
 
 /** Fills the page and returns its title. */
 export function accountPage(main) {
-  const { open, user, role, scopes } = current();
+  const { open, user, role, permissions } = current();
   refill(main, el('div', { class: 'head' }, el('h1', {}, 'Your account')));
   if (open) {
     main.append(el('p', { class: 'empty' }, 'This server asks nobody for credentials, so there are no accounts.'));
@@ -19,9 +19,20 @@ export function accountPage(main) {
       [['Name', user.username], ['Role', role], ['Since', moment(user.created_at)]].map(([name, value]) =>
         el('div', {}, el('dt', {}, name), el('dd', {}, value))),
       el('div', {}, el('dt', {}, 'Keys you reach'),
-        el('dd', {}, scopes.length === 0 ? 'all' : scopes.map((scope) => el('code', { class: 'scope' }, keyText(scope)))))),
+        el('dd', {}, permissions.length === 0 ? 'none' : permissions.map(permissionLine)))),
     passwordForm(user.username));
   return 'Your account';
+}
+
+function permissionLine({ access, key, prefix, from, to }) {
+  const code = (text) => el('code', { class: 'scope' }, keyText(text));
+  let keys;
+  if (from === undefined) {
+    keys = prefix === '' ? 'all' : [prefix !== undefined && 'beginning with ', code(prefix ?? key)];
+  } else {
+    keys = to === `${from}\0` ? code(from) : [from && ['from ', code(from), ' '], to && ['before ', code(to)]].filter(Boolean).flat();
+  }
+  return el('div', {}, access === 'readwrite' ? 'read and write: ' : `${access}: `, keys);
 }
 
 function passwordForm(username) {

@@ -12,32 +12,52 @@ const RENEWED_AT = 0.7;
 const RENEWED_MILLIS_MIN = 5_000;
 const TIMER_MILLIS_MAX = 2 ** 31 - 1;
 
-const ROLES = ['read', 'write', 'admin'];
-
 /** The rights of everybody if the server needs no credentials. */
-const EVERYBODY = { open: true, user: null, role: 'admin', scopes: [] };
+const EVERYBODY = { open: true, user: null, role: 'admin', scopes: [], permissions: [{ access: 'readwrite', prefix: '' }] };
 
 let who = null;
 let renewal = 0;
 
-/** Returns the user as {open, user, role, scopes}, or null before the sign-in. */
+/** Returns the user as {open, user, role, scopes, root, permissions}, or null before the sign-in. */
 export function current() {
   return who;
 }
 
-/** Returns whether the user has at least this role. */
+/** Returns whether the user has at least this role for some key. Every user may look at the cluster. */
 export function may(role) {
-  return who !== null && ROLES.indexOf(who.role) >= ROLES.indexOf(role);
+  return who !== null && (role === 'read' || who.role === 'admin' || (role === 'write' && permitted('write').length > 0));
 }
 
-/** Returns whether the user's scopes contain the key. Other keys seem not to exist for the user. */
+/** Returns the permissions that allow 'read' or 'write'. */
+function permitted(access) {
+  return who?.permissions.filter((permission) => permission.access.includes(access)) ?? [];
+}
+
+function allows(access, key) {
+  const whole = (who?.root ?? '') + key;
+  return permitted(access).some(({ key: sole, prefix, from, to }) => {
+    if (from !== undefined) {
+      return !isBefore(whole, from) && (to === '' || isBefore(whole, to));
+    }
+    return prefix === undefined ? whole === sole : whole.startsWith(prefix);
+  });
+}
+
+/** Compares keys as the store does, by their UTF-8. */
+function isBefore(one, other) {
+  const [left, right] = [one, other].map((key) => new TextEncoder().encode(key));
+  const at = left.findIndex((byte, index) => byte !== right[index]);
+  return at < 0 ? left.length < right.length : left[at] < right[at];
+}
+
+/** Returns whether the user may read the key. Other keys seem not to exist for the user. */
 export function reaches(key) {
-  return who !== null && (who.scopes.length === 0 || who.scopes.some((scope) => key.startsWith(scope)));
+  return allows('read', key);
 }
 
 /** Returns whether the user may write the key. */
 export function mayWrite(key) {
-  return may('write') && reaches(key);
+  return allows('write', key);
 }
 
 /** Returns whether the session uses a token, which is revoked when the password changes. */
@@ -76,8 +96,11 @@ export async function resume() {
 }
 
 function known(user) {
-  const { role, scopes } = user.credential ?? user; // during an update, an older node may not send the credential
-  who = { open: false, user, role, scopes };
+  // During an update, an older node may not send the credential, or its permissions.
+  const { role, scopes, root, permissions } = user.credential ?? user;
+  const access = role === 'read' ? 'read' : 'readwrite';
+  const ofScopes = (scopes.length === 0 ? [''] : scopes).map((prefix) => ({ access, prefix }));
+  who = { open: false, user, role, scopes, root, permissions: permissions ?? ofScopes };
 }
 
 /** Signs in with a name and a password, and gets a token. */

@@ -2,6 +2,7 @@ package io.raftkv.adapters.http.routes;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.LockedTestCase;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,55 @@ final class RoleRoutesTest extends LockedTestCase {
         send("POST", "/auth/roles/app/revoke", "{\"key\":\"other\"}", AS_ADMIN).text());
     assertEquals(200, send("POST", user + "/revoke", "{\"role\":\"app\"}", AS_ADMIN).status());
     assertError(403, "forbidden", get("/keys/app%2F1", token));
+  }
+
+  /** Adds the user ann with the role none, and returns its path. */
+  private String annWithoutRole() throws IOException {
+    String ann = "{\"username\":\"ann\",\"password\":\"password-of-ann\",\"role\":\"none\"}";
+    return "/auth/users/" + json(send("POST", "/auth/users", ann, AS_ADMIN)).path("id").asText();
+  }
+
+  private String put(String path, String body) throws IOException {
+    JsonNode user = json(send("PUT", path, body, AS_ADMIN));
+    return user.path("role").asText() + " " + user.path("scopes");
+  }
+
+  private String rights(String token) throws IOException {
+    JsonNode credential = json(get("/auth/me", token)).path("credential");
+    return credential.path("role").asText()
+        + " "
+        + credential.path("permissions").toString().replace("\"", "");
+  }
+
+  @Test
+  void aRoleHoldsAtOnceOrIsRefused() throws IOException {
+    String user = annWithoutRole();
+    String token = login("ann");
+    assertError(400, "invalid_role", send("PUT", user + "/role", "{\"role\":\"write\"}", AS_ADMIN));
+    assertEquals("read []", put(user + "/scopes", "{\"scopes\":[]}"));
+    assertError(403, "forbidden", send("PUT", "/keys/k", "v", token));
+    assertEquals("admin []", put(user + "/role", "{\"role\":\"admin\"}"));
+    assertError(400, "invalid_role", send("PUT", user + "/role", "{\"role\":\"none\"}", token));
+    assertEquals("none []", put(user + "/role", "{\"role\":\"none\"}"));
+    assertError(403, "forbidden", get("/keys/k", token));
+    assertEquals("read [\"a/\"]", put(user + "/scopes", "{\"scopes\":[\"a/\"]}"));
+    String bob = "{\"username\":\"bob\",\"password\":\"password-of-bob\",\"role\":\"none\",";
+    assertError(
+        400, "invalid_scope", send("POST", "/auth/users", bob + "\"root\":\"b/\"}", AS_ADMIN));
+  }
+
+  @Test
+  void meShowsTheRightsThatHold() throws IOException {
+    String user = annWithoutRole();
+    String token = login("ann");
+    assertEquals("none []", rights(token));
+    String role =
+        "{\"name\":\"app\",\"permissions\":[{\"access\":\"readwrite\",\"prefix\":\"app/\"}]}";
+    assertEquals(201, send("POST", "/auth/roles", role, AS_ADMIN).status());
+    assertEquals(200, send("POST", user + "/grant", "{\"role\":\"app\"}", AS_ADMIN).status());
+    assertEquals("none [{access:readwrite,prefix:app/}]", rights(token));
+    assertEquals("read []", put(user + "/scopes", "{\"scopes\":[]}"));
+    assertEquals("read [{access:read,prefix:},{access:write,prefix:app/}]", rights(token));
   }
 
   @Test

@@ -20,6 +20,7 @@ final class UserCommands {
   private static final String NAME = "name of the user";
   private static final String ROOT =
       "give the user a store of its own below PREFIX, which its keys do not show";
+  private static final String ROLES = "read, write or admin; none for only its named roles";
   private static final byte[] NOTHING = {};
 
   private UserCommands() {}
@@ -48,10 +49,21 @@ final class UserCommands {
   }
 
   private static String reached(JsonNode user) {
+    List<String> named = new ArrayList<>();
+    user.path("named_roles").forEach(role -> named.add(role.asText()));
+    if (named.contains("root")) {
+      return "all keys, as an admin by the named role root";
+    }
+    String ofNamed = "the keys of its named roles " + String.join(",", named);
+    if (user.path("role").asText().equals("none")) {
+      return named.isEmpty() ? "no keys" : ofNamed;
+    }
     JsonNode root = user.path("root");
-    return root.isTextual()
-        ? "a store of its own below " + root.asText()
-        : scopes(user.path("scopes"));
+    String own =
+        root.isTextual()
+            ? "a store of its own below " + root.asText()
+            : scopes(user.path("scopes"));
+    return named.isEmpty() ? own : own + ", and " + ofNamed;
   }
 
   /** Returns the URL path of the user with this name. */
@@ -116,7 +128,7 @@ final class UserCommands {
         names = "--role",
         required = true,
         completionCandidates = CompletionCommand.Roles.class,
-        description = "read, write or admin")
+        description = ROLES)
     private String role = "";
 
     @Option(
@@ -184,7 +196,7 @@ final class UserCommands {
     @Parameters(index = "0", paramLabel = "NAME", description = NAME)
     private String name = "";
 
-    @Parameters(index = "1", paramLabel = "ROLE", description = "read, write or admin")
+    @Parameters(index = "1", paramLabel = "ROLE", description = ROLES)
     private String role = "";
 
     SetRole(KvCli cli) {

@@ -150,6 +150,24 @@ final class AccountCommandsTest {
         cli("", "user", "list"));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "none | []         | no keys",
+        "none | [\"app\"]  | the keys of its named roles app",
+        "read | [\"app\"]  | all keys, and the keys of its named roles app",
+        "none | [\"root\"] | all keys, as an admin by the named role root",
+      })
+  void listsTheKeysThatAUserReachesByAllItsRoles(String role, String named, String keys)
+      throws IOException {
+    answerWith(
+        "[{\"username\":\"ann\",\"role\":\"%s\",\"scopes\":[],\"named_roles\":%s}]"
+            .formatted(role, named));
+    assertPrints(
+        "Found 1 users:\nann  " + role + "  enabled  " + keys + "\n", cli("", "user", "list"));
+  }
+
   @Test
   void listsUsers() throws IOException {
     answerWith(USERS);
