@@ -109,7 +109,7 @@ final class OrderedTransactionTest {
     NaiveTransactions naive = new NaiveTransactions();
     naive.revision = others;
     for (long lease = 1; lease <= LEASES; lease++) {
-      var _ = live.store().leases().grant(Duration.ofHours(1), lease).join();
+      var _ = store.leases().grant(Duration.ofHours(1), lease).join();
     }
     int done = 0;
     int refused = 0;

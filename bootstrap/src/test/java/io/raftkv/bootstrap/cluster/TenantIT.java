@@ -146,6 +146,28 @@ final class TenantIT {
         ShardAdmin.CHANGE,
         "the key ends with its lease",
         () -> !post(again, "/v3/kv/range", KEY).has("kvs"));
+    assertLeasesFillTheQuota(again, admin.node().client());
+  }
+
+  /** The leases are in the first group, and the shard's group must leave room for them. */
+  private static void assertLeasesFillTheQuota(NodeClient tenant, NodeClient admin)
+      throws IOException {
+    post(admin, "/cluster/shards/together", "{\"prefix\":\"acme/\",\"quota_bytes\":4000}");
+    Await.until(
+        ShardAdmin.CHANGE,
+        "leases are refused",
+        () -> tenant.post("/v3/lease/grant", "{\"TTL\":3600}").body().contains("space exceeded"));
+    String put = "{\"key\":\"bQ==\",\"value\":\"" + "AAAA".repeat(500) + "\"}";
+    Await.until(
+        ShardAdmin.CHANGE,
+        "keys are refused",
+        () -> {
+          tenant.post("/v3/kv/deleterange", "{\"key\":\"bQ==\"}");
+          return tenant.post("/v3/kv/put", put).body().contains("space exceeded");
+        });
+    Fields status = post(tenant, "/v3/maintenance/status", "{}");
+    assertEquals("4000", status.text("dbSizeQuota"));
+    assertEquals("1", status.text("raftIndex"));
   }
 
   private static void assertOwnRevisions(NodeClient tenant, NodeClient admin) throws IOException {
