@@ -358,7 +358,11 @@ final class ShardedWatch implements Watch, Executor {
 
   @Override
   public void ready() {
-    execute(this::drain);
+    execute(
+        () -> {
+          drain();
+          owesPause = true;
+        });
   }
 
   @Override

@@ -2,29 +2,57 @@ package io.raftkv.application.watch;
 
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import java.util.Arrays;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the holders of all ranges that contain a key. Not thread-safe.
  *
  * <p>The index is an interval tree (Cormen et al., "Introduction to Algorithms", 3rd ed., section
- * 14.3) over the distinct ranges, stored in an array. The first lookup after a range was added or
- * removed rebuilds the tree, because lookups are frequent and such changes are rare. A lookup costs
- * the logarithm of the number of distinct ranges, and one step for each range found.
+ * 14.3) over the distinct ranges, balanced as a treap (problem 13-4 there). Adding or removing a
+ * range costs the logarithm of their number. So does a lookup, with one step for each range found.
  */
 final class RangeIndex<T> {
-  private static final Comparator<KeyRange> BY_LOWER_BOUND = RangeIndex::byLowerBound;
+  private final Map<KeyRange, Node<T>> nodes = new HashMap<>();
+  private final SplittableRandom priorities = new SplittableRandom(1);
+  private @Nullable Node<T> root;
+  private long added;
 
-  private final Map<KeyRange, Set<T>> holders = new HashMap<>();
-  private KeyRange[] ranges = {}; // sorted by lower bound
-  private KeyRange[] farthest = {}; // for each subtree, the range with the highest upper bound
-  private boolean stale;
+  private static final class Node<T> {
+    final KeyRange range;
+    final long number; // orders ranges with the same lower bound
+    final long priority;
+    final Set<T> holders = new LinkedHashSet<>();
+    @Nullable Node<T> left;
+    @Nullable Node<T> right;
+    KeyRange farthest; // the range of this subtree with the highest upper bound
+
+    Node(KeyRange range, long number, long priority) {
+      this.range = range;
+      this.number = number;
+      this.priority = priority;
+      this.farthest = range;
+    }
+
+    boolean isBefore(Node<T> other) {
+      int order = byLowerBound(range, other.range);
+      return order == 0 ? number < other.number : order < 0;
+    }
+
+    /** Sets the subtrees, and returns this node. */
+    Node<T> with(@Nullable Node<T> before, @Nullable Node<T> after) {
+      left = before;
+      right = after;
+      farthest = before == null ? range : farther(range, before.farthest);
+      farthest = after == null ? farthest : farther(farthest, after.farthest);
+      return this;
+    }
+  }
 
   private static int byLowerBound(KeyRange one, KeyRange other) {
     Key first = one.from();
@@ -38,23 +66,56 @@ final class RangeIndex<T> {
 
   /** Adds a holder to a range. */
   void add(KeyRange range, T holder) {
-    holders
-        .computeIfAbsent(
-            range,
-            _ -> {
-              stale = true;
-              return new LinkedHashSet<>();
-            })
-        .add(holder);
+    Node<T> node = nodes.get(range);
+    if (node == null) {
+      node = new Node<>(range, added++, priorities.nextLong());
+      nodes.put(range, node);
+      root = insert(root, node);
+    }
+    node.holders.add(holder);
+  }
+
+  private Node<T> insert(@Nullable Node<T> tree, Node<T> node) {
+    if (tree == null) {
+      return node;
+    }
+    if (node.isBefore(tree)) {
+      Node<T> left = insert(tree.left, node);
+      return left.priority > tree.priority
+          ? left.with(left.left, tree.with(left.right, tree.right))
+          : tree.with(left, tree.right);
+    }
+    Node<T> right = insert(tree.right, node);
+    return right.priority > tree.priority
+        ? right.with(tree.with(tree.left, right.left), right.right)
+        : tree.with(tree.left, right);
   }
 
   /** Removes a holder from a range. */
   void remove(KeyRange range, T holder) {
-    Set<T> left = holders.get(range);
-    if (left != null && left.remove(holder) && left.isEmpty()) {
-      holders.remove(range);
-      stale = true;
+    Node<T> node = nodes.get(range);
+    if (node != null && node.holders.remove(holder) && node.holders.isEmpty()) {
+      nodes.remove(range);
+      root = delete(root, node);
     }
+  }
+
+  private @Nullable Node<T> delete(@Nullable Node<T> tree, Node<T> node) {
+    if (tree == null || tree.number == node.number) {
+      return join(node.left, node.right);
+    }
+    return node.isBefore(tree)
+        ? tree.with(delete(tree.left, node), tree.right)
+        : tree.with(tree.left, delete(tree.right, node));
+  }
+
+  private @Nullable Node<T> join(@Nullable Node<T> before, @Nullable Node<T> after) {
+    if (before == null || after == null) {
+      return before == null ? after : before;
+    }
+    return before.priority > after.priority
+        ? before.with(before.left, join(before.right, after))
+        : after.with(join(before, after.left), after.right);
   }
 
   /**
@@ -62,37 +123,7 @@ final class RangeIndex<T> {
    * visited several times.
    */
   void visit(Key key, Consumer<? super T> visitor) {
-    if (stale) {
-      build();
-    }
-    visit(0, ranges.length, key, visitor);
-  }
-
-  private void build() {
-    ranges = holders.keySet().toArray(KeyRange[]::new);
-    Arrays.sort(ranges, BY_LOWER_BOUND);
-    farthest = new KeyRange[ranges.length];
-    if (ranges.length > 0) {
-      var _ = build(0, ranges.length);
-    }
-    stale = false;
-  }
-
-  /**
-   * Builds the subtree for a part of the array, which is not empty. Its root is in the middle of
-   * the part. Returns the range with the highest upper bound.
-   */
-  private KeyRange build(int from, int to) {
-    int middle = (from + to) >>> 1;
-    KeyRange reach = ranges[middle];
-    if (from < middle) {
-      reach = farther(reach, build(from, middle));
-    }
-    if (middle + 1 < to) {
-      reach = farther(reach, build(middle + 1, to));
-    }
-    farthest[middle] = reach;
-    return reach;
+    visit(root, key, visitor);
   }
 
   private static KeyRange farther(KeyRange one, KeyRange other) {
@@ -106,18 +137,16 @@ final class RangeIndex<T> {
     return order > 0 || (order == 0 && one.toInclusive()) ? one : other;
   }
 
-  private void visit(int from, int to, Key key, Consumer<? super T> visitor) {
-    int middle = (from + to) >>> 1;
-    if (from >= to || !farthest[middle].reachesUpTo(key)) {
+  private void visit(@Nullable Node<T> tree, Key key, Consumer<? super T> visitor) {
+    if (tree == null || !tree.farthest.reachesUpTo(key)) {
       return;
     }
-    visit(from, middle, key, visitor);
-    KeyRange range = ranges[middle];
-    if (range.reachesDownTo(key)) {
-      if (range.reachesUpTo(key)) {
-        holders.getOrDefault(range, Set.of()).forEach(visitor);
+    visit(tree.left, key, visitor);
+    if (tree.range.reachesDownTo(key)) {
+      if (tree.range.reachesUpTo(key)) {
+        tree.holders.forEach(visitor);
       }
-      visit(middle + 1, to, key, visitor);
+      visit(tree.right, key, visitor);
     }
   }
 }

@@ -10,10 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The state of one watch in the loop. Only the loop's thread may call its methods, unless a method
- * says otherwise.
- */
+/** The state of one watch in the loop. Only the loop's thread may call its methods. */
 final class Subscription {
   final WatchQuery query;
   final WatchPermit permit;
@@ -26,10 +23,6 @@ final class Subscription {
   private @Nullable InitialKeys initial;
   private boolean progressAsked;
   private boolean inTurn;
-
-  // Volatile, because the transport's thread reads it to learn whether the watch waits for its
-  // watcher.
-  private volatile boolean behind;
 
   /** The phase of a watch. */
   enum State {
@@ -55,12 +48,6 @@ final class Subscription {
 
   void state(State now) {
     state = now;
-    behind = now == State.BEHIND;
-  }
-
-  /** Returns whether the watch waits for its watcher. Any thread may call this method. */
-  boolean isBehind() {
-    return behind;
   }
 
   List<KeyRange> ranges() {

@@ -1,6 +1,7 @@
 package io.raftkv.application.watch;
 
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.Changes;
 import io.raftkv.domain.state.KeyChange;
 import java.util.ArrayList;
@@ -20,6 +21,17 @@ final class SyncedWatches {
   /** Removes a watch, which still has the ranges with which it was added. */
   void remove(Subscription watch) {
     watch.ranges().forEach(range -> index.remove(range, watch));
+  }
+
+  /** Gives other ranges to a watch, which need not be synced. */
+  void setRanges(Subscription watch, List<KeyRange> ranges) {
+    if (watch.state() != Subscription.State.SYNCED) {
+      watch.ranges(ranges);
+    } else if (!ranges.equals(watch.ranges())) {
+      remove(watch);
+      watch.ranges(ranges);
+      add(watch);
+    }
   }
 
   void visit(Key key, Consumer<Subscription> visitor) {

@@ -9,6 +9,8 @@ import io.raftkv.application.api.Watcher;
 import io.raftkv.application.service.ReadGate;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,6 +44,7 @@ public final class WatchHub implements PermittedWatches {
   private final ScheduledExecutorService executor;
   private final AtomicBoolean woken = new AtomicBoolean();
   private final WatchObserver observer;
+  private final List<Subscription> askedForProgress = new ArrayList<>(); // guarded by itself
   private volatile @Nullable Future<?> ticks;
   private volatile boolean stopping;
   private long knownMoves; // apply thread only
@@ -168,6 +171,16 @@ public final class WatchHub implements PermittedWatches {
         });
   }
 
+  /** Answers all waiting requests in one turn, and so at one revision. */
+  private void reportProgress() {
+    List<Subscription> asked;
+    synchronized (askedForProgress) {
+      asked = List.copyOf(askedForProgress);
+      askedForProgress.clear();
+    }
+    loop.askProgress(asked);
+  }
+
   private void execute(Runnable task) {
     try {
       executor.execute(() -> run(task));
@@ -203,14 +216,17 @@ public final class WatchHub implements PermittedWatches {
 
     @Override
     public void ready() {
-      if (subscription.isBehind()) {
-        execute(() -> loop.resume(subscription));
-      }
+      execute(() -> loop.ready(subscription));
     }
 
     @Override
     public void askProgress() {
-      execute(() -> loop.askProgress(subscription));
+      synchronized (askedForProgress) {
+        askedForProgress.add(subscription);
+        if (askedForProgress.size() == 1) {
+          execute(WatchHub.this::reportProgress);
+        }
+      }
     }
 
     @Override

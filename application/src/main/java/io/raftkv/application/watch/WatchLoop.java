@@ -190,11 +190,11 @@ final class WatchLoop {
     watch.state(Subscription.State.BEHIND);
   }
 
-  /** Reports the progress of a watch, as soon as the watcher has been told everything before. */
-  void askProgress(Subscription watch) {
-    watch.progressAsked(true);
+  /** Reports the progress of each watch, as soon as its watcher has been told everything before. */
+  void askProgress(List<Subscription> watches) {
+    watches.forEach(watch -> watch.progressAsked(true));
     dispatch();
-    step(watch, this::reportAskedProgress);
+    watches.forEach(watch -> step(watch, this::reportAskedProgress));
   }
 
   private void reportAskedProgress(Subscription watch) {
@@ -211,6 +211,14 @@ final class WatchLoop {
    */
   private boolean isUpToDate(Subscription watch) {
     return watch.state() == Subscription.State.SYNCED && watch.nextRevision() <= dispatched + 1;
+  }
+
+  /** Resumes a watch whose watcher has become ready, and waits for the end of the turn. */
+  void ready(Subscription watch) {
+    if (watch.state() != Subscription.State.ENDED && watch.joinTurn()) {
+      toldInTurn.add(watch);
+    }
+    resume(watch);
   }
 
   /** Reports to a watch that is behind as much as its watcher can take now. */
@@ -315,16 +323,7 @@ final class WatchLoop {
       case WatchPermit.Verdict.Denied(var why) -> end(watch, new WatchSignal.Denied(why));
       case WatchPermit.Verdict.Expired _ -> end(watch, new WatchSignal.TokenExpired());
       case WatchPermit.Verdict.Visible(List<KeyRange> ranges) -> {
-        if (!ranges.equals(watch.ranges())) {
-          boolean indexed = watch.state() == Subscription.State.SYNCED;
-          if (indexed) {
-            synced.remove(watch);
-          }
-          watch.ranges(ranges);
-          if (indexed) {
-            synced.add(watch);
-          }
-        }
+        synced.setRanges(watch, ranges);
         return true;
       }
     }

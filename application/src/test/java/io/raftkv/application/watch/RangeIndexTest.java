@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,6 +45,25 @@ final class RangeIndexTest {
         held.clear();
       }
     }
+  }
+
+  /** Watches come and go between writes. Rebuilding the index each time would take minutes. */
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aChangeCostsLittleAmongManyRanges() {
+    RangeIndex<Integer> index = new RangeIndex<>();
+    int count = 50_000;
+    List<Integer> found = new ArrayList<>();
+    for (int i = 0; i < 2 * count; i++) {
+      Key key = Key.of("key" + (count + i % count));
+      if (i < count) {
+        index.add(KeyRange.of(key), i);
+      } else {
+        index.remove(KeyRange.of(key), i - count);
+      }
+      index.visit(key, found::add);
+    }
+    assertEquals(count, found.size());
   }
 
   private static boolean holds(KeyRange range, Key key) {

@@ -78,7 +78,7 @@ final class WatchFollowersTest extends TakenTurns {
     void becomeReady() {
       ready = true;
       Subscription now = watch;
-      if (now.isBehind()) {
+      if (now.state() == Subscription.State.BEHIND) {
         turns.add(() -> loop.resume(now));
       }
     }

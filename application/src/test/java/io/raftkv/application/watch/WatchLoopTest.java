@@ -97,7 +97,7 @@ final class WatchLoopTest extends TakenTurns {
     apply(put("a", ""));
     Recorder future = new Recorder();
     Subscription watch = begin(query("", 4, false), future);
-    loop.askProgress(watch);
+    loop.askProgress(List.of(watch));
     apply(put("a", ""));
     run();
     loop.tick(null);
@@ -153,12 +153,12 @@ final class WatchLoopTest extends TakenTurns {
       run();
     }
     assertEquals(1, slow.changes().size());
-    assertTrue(watch.isBehind());
+    assertEquals(Subscription.State.BEHIND, watch.state());
     slow.ready = true;
     loop.resume(watch);
     run();
     assertEquals(fast.changes(), slow.changes());
-    assertFalse(watch.isBehind());
+    assertEquals(Subscription.State.SYNCED, watch.state());
 
     slow.ready = false;
     for (int i = 41; i <= 141; i++) {

@@ -2,6 +2,7 @@ package io.raftkv.adapters.grpc.etcd;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
+import io.raftkv.adapters.grpc.Failures;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
@@ -11,6 +12,7 @@ import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
 import io.raftkv.application.edge.Admission;
+import io.raftkv.application.edge.Tenancy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.Key;
@@ -26,12 +28,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,8 +44,8 @@ final class KeyWatch implements Watcher {
 
   private static final Duration NEVER = Duration.ofDays(10_000);
 
-  /** The greatest number of requests for the progress that wait. */
-  private static final int PROGRESS_MAX = 100;
+  /** The size of events that all watches of a stream may collect before they send them. */
+  private static final int COLLECTED_BYTES_MAX = 32 << 10;
 
   /** The size from which on a response is sent in parts, if the client knows parts. */
   private static final int WHOLE_BYTES_MAX = KvService.REQUEST_BYTES_MAX + (1 << 19);
@@ -57,7 +56,9 @@ final class KeyWatch implements Watcher {
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   private final WatchStream stream;
+  private final WatchStream.Reply reply;
   private final WatchCreateRequest request;
+  private final KeyValueStore store;
   private final Heads first;
   private final Admission.Granted caller;
   private final KeyRange range;
@@ -65,11 +66,10 @@ final class KeyWatch implements Watcher {
   private final boolean inPast;
   private final boolean silent; // the client has filtered out all kinds of changes
   private final CompletableFuture<Watch> handle = new CompletableFuture<>();
-  private final Queue<SharedProgress> progress = new ConcurrentLinkedQueue<>();
-  private volatile Consumer<WatchResponse> client = _ -> {};
-  private volatile Supplier<CompletableFuture<Void>> whenApplied =
-      () -> CompletableFuture.completedFuture(null);
   private long id;
+  // Guarded by the stream.
+  private long sent; // the revision after which the client would resume
+  private boolean wantsOwnProgress;
   // Only used by the thread of the signals.
   private final List<Event> collected = new ArrayList<>();
   private int collectedBytes;
@@ -77,15 +77,19 @@ final class KeyWatch implements Watcher {
   private boolean opened;
   private long withoutPrevious;
 
+  /** Creates a watch that is not open yet. Throws if the caller may not read the whole range. */
   KeyWatch(
       WatchStream stream,
+      WatchStream.Reply reply,
       WatchCreateRequest request,
       Admission.Granted caller,
       KeyRange range,
       Heads first,
       ChangeEvents events) {
     this.stream = stream;
+    this.reply = reply;
     this.request = request;
+    this.store = Visit.store(caller, Action.READ_KEYS, range);
     this.caller = caller;
     this.range = range;
     this.first = first;
@@ -97,6 +101,23 @@ final class KeyWatch implements Watcher {
   /** Returns the headers of the group that has the keys now. */
   Heads heads() {
     return first.of(caller, range);
+  }
+
+  /** Returns the group that has the keys now, as {@link Tenancy#groupOf} does. */
+  long group() {
+    return caller.tenancy().groupOf(range);
+  }
+
+  WatchStream.Reply reply() {
+    return reply;
+  }
+
+  long sent() {
+    return sent;
+  }
+
+  void sent(long revision) {
+    sent = Math.max(sent, revision);
   }
 
   /** Sets the id, before the watch opens. */
@@ -115,15 +136,12 @@ final class KeyWatch implements Watcher {
     return range.isEmpty() ? null : range;
   }
 
-  /**
-   * Opens the watch. Throws if the caller may not read the whole range.
-   *
-   * @param responses takes all responses, of which the first says that the watch was created
-   */
-  void open(Consumer<WatchResponse> responses) {
-    KeyValueStore store = Visit.store(caller, Action.READ_KEYS, range);
-    client = responses;
-    whenApplied = () -> heads().ownWrites().whenApplied(store, range);
+  private CompletableFuture<Void> whenApplied() {
+    return heads().ownWrites().whenApplied(store, range);
+  }
+
+  /** Opens the watch. Its first response says that it was created. */
+  void open() {
     WatchQuery query =
         new WatchQuery(
             range,
@@ -132,28 +150,39 @@ final class KeyWatch implements Watcher {
             0,
             false,
             request.getProgressNotify() ? PROGRESS_INTERVAL : NEVER);
-    if (!inPast) {
-      var _ = whenApplied.get().thenRun(() -> handle.complete(caller.watches().open(query, this)));
-      return;
-    }
-    Key any = OwnWrites.anyKey(range);
     var _ =
-        whenApplied
-            .get()
-            .thenCompose(
-                _ -> first.current(caller, range, ReadConsistency.STALE)) // for the first header
-            .thenCompose(_ -> store.getAt(any, query.startRevision() - 1, ReadConsistency.STALE))
+        whenApplied()
+            .thenCompose(_ -> inPast ? checkStart(query) : CompletableFuture.completedFuture(true))
             .thenAccept(
-                before -> {
-                  if (before instanceof ReadFailure.Compacted(long oldest)) { // as in etcd
-                    if (request.getStartRevision() == RangeReads.EMPTY) {
-                      next(new WatchSignal.Compacted(0, oldest));
-                      return;
-                    }
-                    withoutPrevious = query.startRevision();
+                mayOpen -> {
+                  if (mayOpen) {
+                    handle.complete(caller.watches().open(query, this));
                   }
-                  handle.complete(caller.watches().open(query, this));
+                })
+            .exceptionally(
+                fault -> { // all later requests of the stream would wait for the answer
+                  stream.fail(Failures.statusOf(fault));
+                  return null;
                 });
+  }
+
+  /** Returns whether the watch can begin at its start revision. If not, it has ended. */
+  private CompletableFuture<Boolean> checkStart(WatchQuery query) {
+    Key any = OwnWrites.anyKey(range);
+    return first
+        .current(caller, range, ReadConsistency.STALE) // for the first header
+        .thenCompose(_ -> store.getAt(any, query.startRevision() - 1, ReadConsistency.STALE))
+        .thenApply(
+            before -> {
+              if (before instanceof ReadFailure.Compacted(long oldest)) { // as in etcd
+                if (request.getStartRevision() == RangeReads.EMPTY) {
+                  next(new WatchSignal.Compacted(0, oldest));
+                  return false;
+                }
+                withoutPrevious = query.startRevision();
+              }
+              return true;
+            });
   }
 
   private Set<KeyChange.Kind> kinds() {
@@ -170,17 +199,32 @@ final class KeyWatch implements Watcher {
   }
 
   /**
-   * Sends the progress to the client together with that of the other watches. A client that asks
-   * much more often than the watch can answer gets fewer answers.
+   * Asks for the progress.
+   *
+   * @param awaitsWrites whether to wait first for the writes that this node has acknowledged
    */
-  void report(SharedProgress shared) {
-    if (progress.size() < PROGRESS_MAX) {
-      progress.add(shared);
-      then(
-          watch -> {
-            var _ = whenApplied.get().thenRun(watch::askProgress);
-          });
+  void askProgress(boolean awaitsWrites) {
+    if (awaitsWrites) {
+      var _ = whenApplied().thenRun(() -> then(Watch::askProgress));
+    } else {
+      then(Watch::askProgress);
     }
+  }
+
+  /** Notes that the next progress is to be sent with the id of this watch. */
+  void wantOwnProgress() {
+    wantsOwnProgress = true;
+  }
+
+  /** Returns whether {@link #wantOwnProgress} was called since the last call of this method. */
+  boolean takeOwnProgress() {
+    boolean wants = wantsOwnProgress;
+    wantsOwnProgress = false;
+    return wants;
+  }
+
+  void sendProgress(long revision) {
+    stream.send(this, response(heads().at(revision)).build(), revision);
   }
 
   void ready() {
@@ -189,13 +233,6 @@ final class KeyWatch implements Watcher {
 
   void cancel() {
     then(Watch::cancel);
-    leaveProgress();
-  }
-
-  private void leaveProgress() {
-    for (SharedProgress shared = progress.poll(); shared != null; shared = progress.poll()) {
-      shared.leave();
-    }
   }
 
   private void then(Consumer<Watch> step) {
@@ -204,25 +241,27 @@ final class KeyWatch implements Watcher {
 
   @Override
   public boolean isReady() {
-    return stream.isReady();
+    return stream.isReady(this);
   }
 
   @Override
   public void next(WatchSignal signal) {
     switch (signal) {
       case WatchSignal.Opened(long revision) ->
-          created(inPast ? heads().now() : heads().at(revision));
+          created(inPast ? heads().now() : heads().at(revision), revision);
       case WatchSignal.Changed(Changes changes, var shown) -> {
         if (!silent) { // no kind at all stands for every kind in the query
           collect(changes.revision(), shown);
         }
       }
-      case WatchSignal.Progress(long revision) -> progressed(revision);
+      case WatchSignal.Progress(long revision) -> {
+        flush();
+        stream.progressed(this, revision, request.getProgressNotify());
+      }
       case WatchSignal.Initial _ -> throw new IllegalStateException("nobody asked for the keys");
       case WatchSignal.Ended why -> {
-        pause();
+        flush();
         ended(why);
-        leaveProgress();
         stream.remove(this);
       }
     }
@@ -232,9 +271,9 @@ final class KeyWatch implements Watcher {
     return WatchResponse.newBuilder().setHeader(header).setWatchId(id);
   }
 
-  private void created(ResponseHeader header) {
+  private void created(ResponseHeader header, long revision) {
     opened = true;
-    client.accept(response(header).setCreated(true).build());
+    stream.send(this, response(header).setCreated(true).build(), revision);
   }
 
   private void collect(long revision, List<KeyChange> shown) {
@@ -246,27 +285,19 @@ final class KeyWatch implements Watcher {
     }
     collectedBytes += bytes;
     collectedTo = revision;
-    boolean isMuch = stream.collect(bytes);
-    if (request.getFragment() ? collectedBytes >= JOINED_BYTES_MAX : isMuch) {
-      pause();
+    if (stream.collect(bytes) >= (request.getFragment() ? JOINED_BYTES_MAX : COLLECTED_BYTES_MAX)) {
+      flush();
     }
   }
 
-  private void progressed(long revision) {
-    pause();
-    boolean isAsked = false;
-    for (SharedProgress shared = progress.poll(); shared != null; shared = progress.poll()) {
-      isAsked = true;
-      shared.add(revision);
-    }
-    if (!isAsked && request.getProgressNotify()) {
-      client.accept(response(heads().at(revision)).build());
-    }
+  @Override
+  public void pause() {
+    flush();
+    stream.paused(this);
   }
 
   /** Sends the collected events, in parts if they are large and the client knows parts. */
-  @Override
-  public void pause() {
+  private void flush() {
     if (collected.isEmpty()) {
       return;
     }
@@ -276,26 +307,33 @@ final class KeyWatch implements Watcher {
     for (int i = 0; request.getFragment() && i < collected.size(); i++) {
       int size = collected.get(i).getSerializedSize();
       if (i > from && bytes + size >= WHOLE_BYTES_MAX) {
-        client.accept(
-            response(header).addAllEvents(collected.subList(from, i)).setFragment(true).build());
+        sendEvents(response(header).setFragment(true), from, i);
         from = i;
         bytes = 0;
       }
       bytes += size;
     }
-    client.accept(response(header).addAllEvents(collected.subList(from, collected.size())).build());
+    sendEvents(response(header), from, collected.size());
     collected.clear();
     stream.collect(-collectedBytes);
     collectedBytes = 0;
+  }
+
+  private void sendEvents(WatchResponse.Builder response, int from, int to) {
+    stream.send(this, response.addAllEvents(collected.subList(from, to)).build(), collectedTo);
+  }
+
+  private void sendEnd(WatchResponse response) {
+    stream.send(this, response, 0);
   }
 
   private void ended(WatchSignal.Ended why) {
     switch (why) {
       case WatchSignal.Compacted compacted -> {
         if (!opened) {
-          created(heads().now());
+          created(heads().now(), 0);
         }
-        client.accept(
+        sendEnd(
             response(heads().bare())
                 .setCanceled(true)
                 .setCompactRevision(Heads.shown(compacted.oldestRevision()))
@@ -317,7 +355,7 @@ final class KeyWatch implements Watcher {
   }
 
   private void refused(Status why) {
-    client.accept(
+    sendEnd(
         WatchResponse.newBuilder()
             .setHeader(heads().now())
             .setWatchId(opened ? id : WatchStream.NO_WATCH)

@@ -39,6 +39,7 @@ final class WatchService extends WatchGrpc.WatchImplBase {
     client.setOnReadyHandler(stream::ready);
     client.setOnCancelHandler(() -> end(stream));
     client.setOnCloseHandler(() -> end(stream));
+    stream.start();
     return stream;
   }
 

@@ -11,23 +11,27 @@ import io.raftkv.protocol.etcd.WatchResponse;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
+import java.util.SequencedSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of one stream. The client's requests to create watches are answered in their order.
- * Thread-safe: requests, signals and the transport come on different threads.
+ * The watches of one stream. The client's requests to create and cancel watches are answered in
+ * their order. Thread-safe: requests, signals and the transport come on different threads.
  */
 final class WatchStream implements StreamObserver<WatchRequest> {
   /** The id in responses that belong to no watch. */
   static final long NO_WATCH = -1;
 
-  /** The size of events that all watches together may collect before they send them. */
-  private static final int COLLECTED_BYTES_MAX = 32 << 10;
+  /**
+   * The number of requests without an answer, or with one that the client has not read, at which
+   * the stream reads no more of them.
+   */
+  private static final int OPEN_REQUESTS_MAX = 1024;
 
   private final ServerCallStreamObserver<WatchResponse> client;
   private final Visit visit;
@@ -36,16 +40,21 @@ final class WatchStream implements StreamObserver<WatchRequest> {
   private final AtomicInteger collectedBytes = new AtomicInteger();
   // Guarded by this.
   private final Map<Long, KeyWatch> watches = new HashMap<>();
-  private final Queue<Creation> creations = new ArrayDeque<>();
+  private final Queue<Reply> replies = new ArrayDeque<>();
+  private final StreamProgress progress = new StreamProgress(watches.values(), this::send);
+  private final SequencedSet<KeyWatch> waiting = new LinkedHashSet<>(); // for the client to read
+  private @Nullable KeyWatch resumed; // the one that has left the waiting ones, until it pauses
+  private int unreadReplies;
+  private boolean wantsRequest = true;
   private long nextId;
   private boolean halfClosed;
   private boolean ended;
 
-  /** A request to create a watch, until it is answered. */
-  private static final class Creation {
-    private @Nullable Heads heads; // null until the caller is known
-
+  /** The place of a request in the order of answers. */
+  static final class Reply {
     private final List<WatchResponse> responses = new ArrayList<>(); // the first is the answer
+    private @Nullable KeyWatch watch; // the one that the request has created
+    private volatile boolean isSent;
   }
 
   WatchStream(
@@ -59,46 +68,96 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     this.events = events;
   }
 
+  /** Begins to read requests. */
+  synchronized void start() {
+    client.disableAutoRequest();
+    readRequest();
+  }
+
   @Override
   public void onNext(WatchRequest request) {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(request.getCreateRequest());
       case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-      case PROGRESS_REQUEST -> reportProgress();
-      case REQUESTUNION_NOT_SET -> {} // as in etcd
+      case PROGRESS_REQUEST -> requestProgress();
+      case REQUESTUNION_NOT_SET -> handled(); // as in etcd
     }
+  }
+
+  /** Allows the next request. It may refer to the watch that this one has created. */
+  private synchronized void handled() {
+    wantsRequest = true;
+    proceed();
+  }
+
+  /** Does what has waited for the client, for an answer, or for a watch. */
+  private void proceed() {
+    if (ended) {
+      return;
+    }
+    if (client.isReady()) {
+      unreadReplies = 0;
+      progress.begin();
+      // One at a time: all at once would find the client busy again, and cost their number squared.
+      if (resumed == null && !waiting.isEmpty()) {
+        resumed = waiting.removeFirst();
+        resumed.ready();
+      }
+    }
+    readRequest();
+    if (halfClosed && !ended && watches.isEmpty() && replies.isEmpty()) {
+      ended = true;
+      client.onCompleted();
+    }
+  }
+
+  private void readRequest() {
+    if (wantsRequest && replies.size() + unreadReplies < OPEN_REQUESTS_MAX) {
+      wantsRequest = false;
+      client.request(1);
+    }
+  }
+
+  private synchronized Reply nextReply() {
+    Reply reply = new Reply();
+    replies.add(reply);
+    return reply;
   }
 
   private void create(WatchCreateRequest request) {
-    Creation creation = new Creation();
-    synchronized (this) {
-      creations.add(creation);
-    }
+    Reply reply = nextReply();
     visit.enter(
         caller -> {
-          creation.heads = heads.of(caller);
           try {
-            open(request, caller, creation);
+            open(request, caller, reply);
           } catch (EtcdFault fault) {
-            refuse(creation, reason(fault.status()));
+            refuse(reply, heads.of(caller), reason(fault.status()));
           }
+          handled();
         },
-        why -> refuse(creation, reason(why)));
+        why -> {
+          refuse(reply, heads, reason(why));
+          handled();
+        });
   }
 
-  private void open(WatchCreateRequest request, Admission.Granted caller, Creation creation) {
+  private void open(WatchCreateRequest request, Admission.Granted caller, Reply reply) {
     KeyRange range = KeyWatch.range(request);
     if (range == null || request.getStartRevision() < 0) {
       refuse(
-          creation,
+          reply,
+          heads.of(caller),
           range == null ? "mvcc: watcher range is empty" : "mvcc: the start revision is negative");
       return;
     }
-    KeyWatch watch = new KeyWatch(this, request, caller, range, heads, events);
+    KeyWatch watch = new KeyWatch(this, reply, request, caller, range, heads, events);
     long id = request.getWatchId();
     synchronized (this) {
+      if (ended) {
+        return;
+      }
       if (id != 0 && watches.containsKey(id)) {
-        refuse(creation, "mvcc: duplicate watch ID provided on the WatchStream");
+        refuse(reply, heads.of(caller), "mvcc: duplicate watch ID provided on the WatchStream");
         return;
       }
       while (id == 0 && watches.containsKey(nextId)) {
@@ -106,13 +165,10 @@ final class WatchStream implements StreamObserver<WatchRequest> {
       }
       watch.id(id == 0 ? nextId++ : id);
       watches.put(watch.id(), watch);
+      reply.watch = watch;
+      progress.add(watch);
     }
-    try {
-      watch.open(response -> answer(creation, response));
-    } catch (EtcdFault fault) {
-      remove(watch);
-      throw fault;
-    }
+    watch.open();
   }
 
   /** Returns the text by which clients recognize an error in a response. */
@@ -125,11 +181,11 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     return words.append(" desc = ").append(status.getDescription()).toString();
   }
 
-  private void refuse(Creation creation, String reason) {
+  private void refuse(Reply reply, Heads from, String reason) {
     answer(
-        creation,
+        reply,
         WatchResponse.newBuilder()
-            .setHeader(Objects.requireNonNullElse(creation.heads, heads).now())
+            .setHeader(from.now())
             .setWatchId(NO_WATCH)
             .setCreated(true)
             .setCanceled(true)
@@ -137,90 +193,136 @@ final class WatchStream implements StreamObserver<WatchRequest> {
             .build());
   }
 
-  /** Sends a response that belongs to a creation, once all earlier creations are answered. */
-  private synchronized void answer(Creation creation, WatchResponse response) {
-    if (!creations.contains(creation)) {
+  /** Sends a response that belongs to a request, once all earlier requests are answered. */
+  private synchronized void answer(Reply reply, WatchResponse response) {
+    if (reply.isSent) {
       send(response);
       return;
     }
-    creation.responses.add(response);
-    while (!creations.isEmpty() && !creations.peek().responses.isEmpty()) {
-      creations.remove().responses.forEach(this::send);
+    reply.responses.add(response);
+    while (!replies.isEmpty() && !replies.peek().responses.isEmpty()) {
+      Reply first = replies.remove();
+      first.responses.forEach(this::send);
+      first.responses.clear();
+      first.isSent = true;
+      unreadReplies++;
+      if (!first.equals(reply) && first.watch != null && isOpen(first.watch)) {
+        waiting.add(first.watch); // it may have held back events
+      }
     }
-    endIfUnused();
+    proceed();
   }
 
-  synchronized void send(WatchResponse response) {
+  private boolean isOpen(KeyWatch watch) {
+    return watch.equals(watches.get(watch.id()));
+  }
+
+  /**
+   * Sends a response of a watch, unless the client has cancelled the watch.
+   *
+   * @param revision the revision after which the client would resume the watch; 0 if the response
+   *     says nothing about that
+   */
+  synchronized void send(KeyWatch watch, WatchResponse response, long revision) {
+    if (isOpen(watch)) {
+      watch.sent(revision);
+      progress.sent(revision);
+      answer(watch.reply(), response);
+    }
+  }
+
+  private void send(WatchResponse response) {
     if (!ended) {
       client.onNext(response);
     }
   }
 
-  boolean isReady() {
-    return client.isReady();
+  /** Returns whether the watch may send events. If not, it is told when it may. */
+  boolean isReady(KeyWatch watch) {
+    return (watch.reply().isSent && client.isReady()) || !holdBack(watch);
+  }
+
+  private synchronized boolean holdBack(KeyWatch watch) {
+    if (watch.reply().isSent) {
+      if (client.isReady()) {
+        return false;
+      }
+      if (isOpen(watch)) {
+        waiting.add(watch);
+      }
+    }
+    progress.excuseRound();
+    return true;
+  }
+
+  /** Notes that a watch has sent what it could. */
+  synchronized void paused(KeyWatch watch) {
+    if (watch.equals(resumed)) {
+      resumed = null;
+      proceed();
+    }
   }
 
   /**
    * Notes that a watch has collected events, or has sent them, which is a negative number of bytes.
-   * Returns whether the watch should send its events now. The transport does not count collected
-   * events, so there must not be many.
+   * Returns the size of the events that all watches have collected. The transport does not count
+   * these events, so there must not be many.
    */
-  boolean collect(int bytes) {
-    return collectedBytes.addAndGet(bytes) >= COLLECTED_BYTES_MAX;
+  int collect(int bytes) {
+    return collectedBytes.addAndGet(bytes);
   }
 
-  private void cancel(long id) {
-    KeyWatch watch;
-    synchronized (this) {
-      watch = watches.remove(id);
-      if (watch != null) {
-        watch.cancel();
-        send(
-            WatchResponse.newBuilder()
-                .setHeader(watch.heads().now())
-                .setWatchId(id)
-                .setCanceled(true)
-                .build());
+  /** Cancels a watch. As in etcd, an unknown id gets no answer. */
+  private synchronized void cancel(long id) {
+    KeyWatch watch = watches.get(id);
+    if (watch != null) {
+      WatchResponse.Builder response =
+          WatchResponse.newBuilder().setHeader(watch.heads().now()).setWatchId(id);
+      if (!watch.reply().isSent && watch.reply().responses.isEmpty()) {
+        answer(watch.reply(), response.clone().setCreated(true).build());
       }
-      endIfUnused();
+      answer(nextReply(), response.setCanceled(true).build());
+      watch.cancel();
+      remove(watch);
     }
+    handled();
   }
 
   synchronized void remove(KeyWatch watch) {
-    watches.remove(watch.id(), watch);
-    endIfUnused();
-  }
-
-  /** Reports one revision for all watches; or one for each, if they are in different shards. */
-  private synchronized void reportProgress() {
-    List<KeyWatch> all = List.copyOf(watches.values());
-    if (all.stream().map(KeyWatch::heads).distinct().count() == 1) {
-      reportProgress(all, NO_WATCH);
-    } else {
-      all.forEach(watch -> reportProgress(List.of(watch), watch.id()));
+    if (watches.remove(watch.id(), watch)) {
+      waiting.remove(watch);
+      if (watch.equals(resumed)) {
+        resumed = null;
+      }
+      progress.remove(watch);
+      proceed();
     }
   }
 
-  private void reportProgress(List<KeyWatch> together, long id) {
-    SharedProgress progress =
-        new SharedProgress(
-            together.size(),
-            revision ->
-                send(
-                    WatchResponse.newBuilder()
-                        .setHeader(together.getFirst().heads().at(revision))
-                        .setWatchId(id)
-                        .build()));
-    together.forEach(watch -> watch.report(progress));
+  private synchronized void requestProgress() {
+    progress.request();
+    handled();
   }
 
-  /** Goes on with the watches that waited for the client to read. */
-  void ready() {
-    List<KeyWatch> all;
-    synchronized (this) {
-      all = List.copyOf(watches.values());
+  /**
+   * Takes the progress of a watch, which has sent all its events up to the revision.
+   *
+   * @param isPeriodic whether the watch also reports progress that nobody has asked for
+   */
+  synchronized void progressed(KeyWatch watch, long revision, boolean isPeriodic) {
+    boolean isOwn = watch.takeOwnProgress();
+    if (isOwn) {
+      watch.sendProgress(revision);
     }
-    all.forEach(KeyWatch::ready);
+    if (!progress.answer(watch, revision) && !isOwn && isPeriodic) {
+      watch.sendProgress(revision);
+    }
+    proceed();
+  }
+
+  /** Goes on with what has waited for the client to read. */
+  synchronized void ready() {
+    proceed();
   }
 
   /** Ends all watches, since the client has gone. */
@@ -228,6 +330,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     ended = true;
     watches.values().forEach(KeyWatch::cancel);
     watches.clear();
+    waiting.clear();
   }
 
   /** Ends the stream with an error, after which clients go on at another node. */
@@ -253,13 +356,6 @@ final class WatchStream implements StreamObserver<WatchRequest> {
   @Override
   public synchronized void onCompleted() {
     halfClosed = true;
-    endIfUnused();
-  }
-
-  private void endIfUnused() {
-    if (halfClosed && !ended && watches.isEmpty() && creations.isEmpty()) {
-      ended = true;
-      client.onCompleted();
-    }
+    proceed();
   }
 }

@@ -41,6 +41,7 @@ final class ServedEtcd implements AutoCloseable {
   /** Completes when the node has caught up after its start, or says why it has not. */
   volatile CompletableFuture<@Nullable Refusal> caughtUp = CompletableFuture.completedFuture(null);
 
+  final UseCases useCases;
   final EtcdEndpoint endpoint;
   final ManagedChannel channel;
 
@@ -72,21 +73,23 @@ final class ServedEtcd implements AutoCloseable {
       live.access().createFirstAdmin();
     }
     AccessUseCases access = live.access(locked);
+    useCases =
+        new UseCases(
+            new Entrance(access.access(), RateLimiter.NONE),
+            access.sessions(),
+            access.accounts(),
+            access.roles(),
+            new LogSnapshots(log),
+            Backups.NONE,
+            new Node(),
+            cluster,
+            Shards.ALONE,
+            new Deadlines(clock),
+            SlowRequests.NONE);
     endpoint =
         EtcdEndpoint.start(
             new EtcdOptions("127.0.0.1", 0, 20, tls, true),
-            new UseCases(
-                new Entrance(access.access(), RateLimiter.NONE),
-                access.sessions(),
-                access.accounts(),
-                access.roles(),
-                new LogSnapshots(log),
-                Backups.NONE,
-                new Node(),
-                cluster,
-                Shards.ALONE,
-                new Deadlines(clock),
-                SlowRequests.NONE),
+            useCases,
             (_, _, _) -> {},
             Runnable::run);
     channel =
