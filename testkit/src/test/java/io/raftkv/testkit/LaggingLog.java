@@ -14,6 +14,7 @@ import io.raftkv.domain.command.Outcome;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,9 @@ final class LaggingLog implements ReplicatedLog {
   private @Nullable ReplicatedState state;
   private int applied;
   private boolean isStarted;
+
+  /** Returns the reply to a batch that the log is not to take, and null for any other. */
+  volatile Function<CommandBatch, @Nullable AppendReply> fault = _ -> null;
 
   /**
    * Creates a log.
@@ -85,6 +89,10 @@ final class LaggingLog implements ReplicatedLog {
 
   @Override
   public synchronized CompletableFuture<AppendReply> append(CommandBatch batch) {
+    AppendReply failure = fault.apply(batch);
+    if (failure != null) {
+      return CompletableFuture.completedFuture(failure);
+    }
     int index;
     synchronized (disk) { // other nodes may have the same log
       disk.add(batch);

@@ -3,6 +3,7 @@ package io.raftkv.testkit;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.port.AppendReply;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.service.CommitOptions;
 import io.raftkv.application.service.LeaseClock;
@@ -162,6 +163,16 @@ final class LocalShards implements ShardGroups, AutoCloseable {
   @Override
   public @Nullable Group of(long shardId) {
     return groups.get(shardId);
+  }
+
+  /** Makes the log of an open group fail; see {@link LaggingLog#fault}. */
+  void fail(long id, Function<CommandBatch, @Nullable AppendReply> fault) {
+    Objects.requireNonNull(logs.get(id)).fault = fault;
+  }
+
+  @Override
+  public int entryBytesMax() {
+    return 3 << 19;
   }
 
   @Override

@@ -311,6 +311,10 @@ public final class AccountService implements Accounts {
             now,
             timeToLive == null ? ApiKey.NEVER : expiry(now, timeToLive),
             0);
+    if (caller.rights().role() != Role.ADMIN && !directory.now().hasRoomFor(key)) {
+      return CompletableFuture.completedFuture(
+          new AccountReply.Refused<>(AccessRefusal.TOO_MANY_KEYS));
+    }
     Key root = caller.root();
     if (root != null && !tenants.hasRoomFor(root, key)) {
       return CompletableFuture.completedFuture(new AccountReply.Unavailable<>(Refusal.STORE_FULL));

@@ -170,7 +170,15 @@ public final class Directory {
                 ? new Command.SentBy(known.authority(), command)
                 : command,
             caller.origin().trace())
-        .thenCompose(reply -> changed(caller, action, object, reply, result, before));
+        .thenCompose(
+            reply -> changed(caller, action, object, reply, onlyAdds(change), result, before));
+  }
+
+  /** Returns whether the change takes no right away, so that a shard may learn of it later. */
+  private static boolean onlyAdds(AccessChange change) {
+    return change instanceof AccessChange.AddUser
+        || change instanceof AccessChange.AddKey
+        || change instanceof AccessChange.AddRole;
   }
 
   private <T> CompletableFuture<AccountReply<T>> changed(
@@ -178,13 +186,14 @@ public final class Directory {
       String action,
       String object,
       WriteReply reply,
+      boolean onlyAdds,
       Function<AccessDirectory, @Nullable T> result,
       @Nullable T before) {
     return switch (reply) {
       case WriteReply.Applied(Outcome.AccessChanged _) -> {
         audit.allowed(caller, action, object);
         T seen = result.apply(now());
-        yield replyOnceApplied(result, seen == null ? before : seen);
+        yield replyOnceApplied(onlyAdds, result, seen == null ? before : seen);
       }
       case WriteReply.Applied(Outcome.AccessRefused(AccessRefusal why)) -> {
         audit.failed(caller, action, object, why);
@@ -205,15 +214,18 @@ public final class Directory {
 
   /**
    * Replies once this node and the groups of all shards have applied the change, as the leader has
-   * already. Callers expect their next request to see it, and a revoked right to have ended.
+   * already. Callers expect their next request to see it, and a revoked right to have ended. A
+   * shard that lacks an addition holds the requests of the new credential back by itself.
    */
   private <T> CompletableFuture<AccountReply<T>> replyOnceApplied(
-      Function<AccessDirectory, @Nullable T> result, @Nullable T lastSeen) {
+      boolean onlyAdds, Function<AccessDirectory, @Nullable T> result, @Nullable T lastSeen) {
     return readGate
         .whenReadable(ReadConsistency.LINEARIZABLE)
         .thenCompose(
             reached ->
-                reached.refusal() == null ? spread.get() : CompletableFuture.completedFuture(false))
+                reached.refusal() == null
+                    ? spread.get().thenApply(all -> all || onlyAdds)
+                    : CompletableFuture.completedFuture(false))
         .thenApply(
             everywhere -> {
               if (!everywhere) {

@@ -41,8 +41,14 @@ public interface Shards {
   /** Gives about half of a group's memory to a new shard. */
   record Halve(long id) implements Request {}
 
-  /** Gives the keys of a shard to a neighbour, or with 0 to the first group. */
+  /**
+   * Gives the keys of a shard to a neighbour, or with 0 to the first group. A shard that is still
+   * being filled from there is cancelled.
+   */
   record Merge(long id, long into) implements Request {}
+
+  /** Cancels the split that fills a shard, its merge, or the move of one of its replicas. */
+  record Cancel(long id) implements Request {}
 
   /** Moves a replica to another node. If {@code to} is null, the cluster chooses the node. */
   record MoveReplica(long id, String from, @Nullable String to) implements Request {}

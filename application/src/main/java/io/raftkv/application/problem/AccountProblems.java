@@ -68,7 +68,7 @@ public final class AccountProblems {
       case TOO_MANY_KEYS ->
           conflict(
               "too_many_api_keys",
-              "you have as many API keys as a user may have; revoke one first");
+              "you have as many API keys, or as large scopes in them, as a user may have; revoke one first");
       case PASSWORD_CHANGED ->
           conflict("password_changed", "the password was changed meanwhile; log in again");
       case SCOPED_ADMIN ->

@@ -19,6 +19,9 @@ import java.util.function.BooleanSupplier;
 public final class Expiry {
   private static final int KEYS_PER_COMMAND = 1_000;
 
+  /** The size of the keys after which a command is full. Every log takes entries of 1 MiB. */
+  private static final long BYTES_PER_COMMAND = 256 << 10;
+
   private final StateMachine stateMachine;
   private final GroupCommit groupCommit;
   private final InstantSource clock;
@@ -55,17 +58,27 @@ public final class Expiry {
     return underWay;
   }
 
-  /** Proposes one command, and then more for as long as each names the greatest number of keys. */
+  /** Proposes one command, and then more for as long as each is full. */
   private CompletableFuture<?> propose() {
     if (!leads.getAsBoolean()) {
       return CompletableFuture.completedFuture(null);
     }
-    List<Command.Lapsed> due = stateMachine.deadlines().due(clock.millis(), KEYS_PER_COMMAND);
+    // Copies of keys that move, and claimed keys, cannot expire now. They must not fill the
+    // command.
+    List<Command.Lapsed> due =
+        stateMachine
+            .deadlines()
+            .due(
+                clock.millis(),
+                KEYS_PER_COMMAND,
+                BYTES_PER_COMMAND,
+                stateMachine.territory()::isFree);
     if (due.isEmpty() && !stateMachine.view().restored()) {
       return CompletableFuture.completedFuture(null);
     }
     CompletableFuture<WriteReply> reply = groupCommit.submit(new Command.Expire(due));
     return due.size() < KEYS_PER_COMMAND
+            && due.stream().mapToLong(one -> one.key().size()).sum() < BYTES_PER_COMMAND
         ? reply
         : reply.thenCompose(
             ended ->

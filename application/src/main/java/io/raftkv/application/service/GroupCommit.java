@@ -215,9 +215,9 @@ public final class GroupCommit {
     }
     List<Pending> pending = batch.pending;
     if (appended instanceof AppendReply.Refused(Refusal why)
-        && why == Refusal.UPGRADING
+        && (why == Refusal.UPGRADING || why == Refusal.TOO_LARGE)
         && pending.size() > 1) {
-      pending.forEach(this::sendAlone); // only some of the commands may be too new for an old node
+      pending.forEach(this::sendAlone); // only some of the commands may be too new, or too large
     } else if (appended == null) {
       pending.forEach(
           one ->

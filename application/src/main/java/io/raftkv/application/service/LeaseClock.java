@@ -260,6 +260,7 @@ public final class LeaseClock implements LeaseTimes, ChangeListener {
   private void keep(Timer timer, boolean canRenew) {
     if (timers.get(timer.lease.id()) == timer) {
       timer.isEnding = !canRenew;
+      timer.checkNanos = countedNanos; // leases that cannot end must not keep others waiting
       byTime.add(timer);
     }
   }

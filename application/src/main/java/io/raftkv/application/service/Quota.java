@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class Quota {
   private final StateMachine state;
   private volatile long bytes;
+  private volatile long ofPeers = Long.MAX_VALUE;
 
   Quota(StateMachine state, long bytes) {
     this.state = state;
@@ -28,6 +29,16 @@ final class Quota {
     bytes = now;
   }
 
+  /** Sets what the store may use on the fullest of the other nodes that have a replica. */
+  void ofPeers(long now) {
+    ofPeers = now;
+  }
+
+  /** Returns what the store may still take on all its nodes; negative if it uses too much. */
+  long room() {
+    return Math.min(bytes, ofPeers) - used();
+  }
+
   /** Returns what the store uses. */
   long used() {
     return state.bytes() + state.requestBytes();
@@ -38,7 +49,7 @@ final class Quota {
    * otherwise nobody could free memory in a full store.
    */
   boolean hasRoomFor(Command command) {
-    long room = bytes - used();
+    long room = room();
     return Footprint.mostAdded(command) <= room
         || Footprint.added(command, state.keySpace()) <= Math.max(0, room);
   }

@@ -130,6 +130,11 @@ public final class ReplicatedStore implements KeyValueStore {
     quota.bytes(quotaBytes);
   }
 
+  /** Sets the memory that the other replicas have for keys and remembered requests. */
+  public void limitByPeers(long quotaBytes) {
+    quota.ofPeers(quotaBytes);
+  }
+
   /** Starts to serve requests. Call this method once the log has been read to its end. */
   public void open() {
     base.open = true;
@@ -159,7 +164,7 @@ public final class ReplicatedStore implements KeyValueStore {
 
   /** Returns the memory that the keys may still take, in bytes. */
   public long roomBytes() {
-    return Math.max(0, quota.bytes() - quota.used());
+    return Math.max(0, quota.room());
   }
 
   CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {

@@ -1,22 +1,36 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.DirectoryHead;
+import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.state.DirectoryCopy;
 import io.raftkv.domain.state.StateImage;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Makes the groups of shards know the users and their rights, which the first group has. Safe for
  * any thread; does not block.
  */
 public final class DirectorySpread {
+  private static final WriteReply TOO_LARGE = new WriteReply.Refused(Refusal.TOO_LARGE);
+
+  /** The size after which a step that amends a directory is full. */
+  private static final int STEP_BYTES = 256 << 10;
+
   private final ShardGroups groups;
+  private final Set<Long> told = ConcurrentHashMap.newKeySet(); // own groups that have not answered
 
   /** Creates the use case for the groups of this node. */
   public DirectorySpread(ShardGroups groups) {
@@ -27,8 +41,12 @@ public final class DirectorySpread {
   public void lookAfterOwn() {
     for (Shard shard : Part.live(groups)) {
       Group group = groups.of(shard.id());
-      if (group != null && group.replication().cluster().leadership().isLeader()) {
-        var _ = tell(new LocalPlace(groups, shard.id(), group));
+      if (group != null
+          && group.replication().cluster().leadership().isLeader()
+          && told.add(shard.id())) {
+        var _ =
+            tell(new LocalPlace(groups, shard.id(), group))
+                .whenComplete((_, _) -> told.remove(shard.id()));
       }
     }
   }
@@ -57,17 +75,73 @@ public final class DirectorySpread {
       return CompletableFuture.completedFuture(true);
     }
     // Only an image shows the directory of one moment, and the apply thread must not wait for one.
-    return CompletableFuture.supplyAsync(this::directory, groups.waiting())
+    return CompletableFuture.supplyAsync(() -> directory(groups.first()), groups.waiting())
+        .thenCompose(entries -> replace(place, new ShardStep.AdoptDirectory(entries)))
         .thenCompose(
-            entries -> place.submit(new Command.ForShards(new ShardStep.AdoptDirectory(entries))))
-        .thenApply(
             reply ->
-                reply instanceof WriteReply.Applied(Outcome.ShardStepDone done)
-                    && done.number() >= revision);
+                reply.equals(TOO_LARGE)
+                    ? place.amendDirectory(revision)
+                    : CompletableFuture.completedFuture(hasReached(reply, revision)));
   }
 
-  private List<DirectoryEntry> directory() {
-    try (StateImage image = groups.first().image()) {
+  /**
+   * Sends the whole directory if it may fit into an entry, since nodes of all versions know that
+   * step. Its size is only an estimate, so the log has the last word.
+   */
+  private CompletableFuture<WriteReply> replace(Place place, ShardStep whole) {
+    return whole.approximateBytes() > 1.25 * groups.entryBytesMax()
+        ? CompletableFuture.completedFuture(TOO_LARGE)
+        : place.submit(new Command.ForShards(whole));
+  }
+
+  private static boolean hasReached(WriteReply reply, long revision) {
+    return reply instanceof WriteReply.Applied(Outcome.ShardStepDone done)
+        && done.number() >= revision;
+  }
+
+  /** Does {@link Place#amendDirectory} for a group of this node. */
+  CompletableFuture<Boolean> amend(LocalPlace place, long revision) {
+    return Lookup.knowing(groups, revision)
+        .thenCompose(
+            first ->
+                first.refusal() == null
+                    ? place.group().readGate().whenReadable(ReadConsistency.LINEARIZABLE)
+                    : CompletableFuture.completedFuture(first))
+        .thenComposeAsync(
+            reached ->
+                reached.refusal() == null
+                    ? takeStep(place, revision)
+                    : CompletableFuture.completedFuture(false),
+            groups.waiting());
+  }
+
+  private CompletableFuture<Boolean> takeStep(LocalPlace place, long revision) {
+    List<DirectoryEntry> known;
+    long nowMillis;
+    try (StateImage image = place.group().image()) {
+      known = image.directory();
+      nowMillis = image.view().clockMillis();
+    }
+    if (!known.isEmpty()
+        && known.getFirst() instanceof DirectoryHead(long own)
+        && own >= revision) {
+      return CompletableFuture.completedFuture(true);
+    }
+    // The group would forget expired tokens after each step, and get them again with the next one.
+    List<DirectoryEntry> wanted = new ArrayList<>(directory(groups.first()));
+    wanted.removeIf(
+        entry -> entry instanceof RevokedToken token && token.expiresMillis() <= nowMillis);
+    return place
+        .submit(new Command.ForShards(DirectoryCopy.nextStep(known, wanted, STEP_BYTES)))
+        .thenCompose(
+            reply ->
+                reply instanceof WriteReply.Applied && !hasReached(reply, revision)
+                    ? amend(place, revision)
+                    : CompletableFuture.completedFuture(hasReached(reply, revision)));
+  }
+
+  private static List<DirectoryEntry> directory(Group group) {
+    try (StateImage image = group.image()) {
       return image.directory();
     }
   }

@@ -12,6 +12,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Arrival;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardStep;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,12 +62,33 @@ record DistantPlace(DistantGroups groups, Shard shard) implements Place {
 
   @Override
   public CompletableFuture<WriteReply> submit(Command.Internal command) {
-    // The refusal of a second commit would look like an abort.
-    boolean repeatable = !(command instanceof Command.ForClaims(ClaimStep.Commit _));
+
     return groups
-        .ask(shard, new Visit.Step(command), repeatable)
+        .ask(shard, new Visit.Step(command), isRepeatable(command))
         .thenApply(
             reply -> reply instanceof VisitReply.Written(var written) ? written : fate(reply));
+  }
+
+  /**
+   * Returns whether another node may get the command while the first one is silent. The refusal of
+   * a second commit would look like an abort. A step that copies keys could undo later ones.
+   */
+  private static boolean isRepeatable(Command.Internal command) {
+    return switch (command) {
+      case Command.ForClaims(ClaimStep.Commit _),
+          Command.ForShards(ShardStep.Adopt _),
+          Command.ForShards(ShardStep.Append _),
+          Command.ForShards(ShardStep.Discard _) ->
+          false;
+      default -> true;
+    };
+  }
+
+  @Override
+  public CompletableFuture<Boolean> amendDirectory(long revision) {
+    return groups
+        .ask(shard, new Visit.AmendDirectory(revision), true)
+        .thenApply(reply -> reply instanceof VisitReply.Holds holds && holds.all());
   }
 
   @Override

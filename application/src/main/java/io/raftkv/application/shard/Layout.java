@@ -73,6 +73,20 @@ final class Layout {
     return nodes.get(id);
   }
 
+  /** Returns the addresses of those of the nodes that are members, by name. */
+  Map<String, String> addresses(Collection<String> ids) {
+    Map<String, String> all = new HashMap<>();
+    nodes.values().stream()
+        .filter(node -> ids.contains(node.id()))
+        .forEach(node -> all.put(node.id(), node.address()));
+    return all;
+  }
+
+  /** Returns whether the move of the shard's keys waits for a group that has no quorum. */
+  boolean isStalled(Shard shard) {
+    return !works(shard) || (shard.partner() != 0 && !working.contains(shard.partner()));
+  }
+
   boolean answers(String id) {
     Node node = node(id);
     return node != null && node.answers();

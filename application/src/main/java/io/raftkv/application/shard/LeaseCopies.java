@@ -11,6 +11,7 @@ import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.Lease;
 import io.raftkv.domain.state.Loans;
+import io.raftkv.domain.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -174,7 +175,8 @@ public final class LeaseCopies {
       Lease lease = groups.first().stateMachine().leases().get(copy.id());
       if (copy.isCopy()
           && copy.grantIndexOfOriginal() <= known
-          && (lease == null || lease.timeToLiveOfCopies() != copy.timeToLiveMillis())) {
+          && (lease == null || lease.timeToLiveOfCopies() != copy.timeToLiveMillis())
+          && !isClaimed(group.stateMachine(), copy)) {
         orphans.add(copyOf(copy));
         if (orphans.size() == ENDED_AT_ONCE) {
           break;
@@ -182,6 +184,11 @@ public final class LeaseCopies {
       }
     }
     return orphans;
+  }
+
+  /** Returns whether the copy cannot end now. It must not take the place of one that can. */
+  private static boolean isClaimed(StateMachine state, Lease copy) {
+    return state.territory().claims().blockAny(state.leases().keys(copy.id()));
   }
 
   private CompletableFuture<?> end(Group group) {

@@ -122,6 +122,11 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
   }
 
   @Override
+  public CompletableFuture<Boolean> amendDirectory(long revision) {
+    return new DirectorySpread(groups).amend(this, revision);
+  }
+
+  @Override
   public CompletableFuture<VisitReply> claim(Visit.TakeClaim question) {
     ClaimStep.Take take = question.take();
     return new LeaseCopies(groups)

@@ -17,6 +17,7 @@ import io.raftkv.domain.shard.ShardStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -195,7 +196,7 @@ final class Orders {
               + String.join(", ", shard.replicas().keySet())
               + "; move it from one of these nodes to another node");
     }
-    if (map.isBusy(shard.id())) {
+    if (shard.attempt() == 0) { // its first nodes have not created the group yet
       return busy(shard.id());
     }
     if (!layout.works(shard)) {
@@ -218,6 +219,21 @@ final class Orders {
     return shift == null
         ? nowhere(shard)
         : new Order(List.of(shift.step()), new Reply.Begun(shard.id()));
+  }
+
+  /** Cancels the move of a replica: the table names the nodes that vote in the group now. */
+  Order keepReplicas(long id) {
+    Shard shard = map.find(id);
+    if (shard == null) {
+      return unknown(id);
+    }
+    if (!layout.works(shard)) {
+      return failed(new ChangeReply.Unavailable(Refusal.NO_LEADER));
+    }
+    Map<String, String> voters = layout.addresses(layout.holders(shard));
+    return voters.keySet().containsAll(shard.replicas().keySet())
+        ? refused("not_moving", "neither keys nor a replica are on their way for shard " + id)
+        : new Order(List.of(new ShardStep.Place(id, voters)), new Reply.Begun(id));
   }
 
   Order balance() {
@@ -367,7 +383,9 @@ final class Orders {
   private static Order busy(long id) {
     return refused(
         "keys_moving",
-        "keys are on their way to or from shard " + id + "; try again when they have arrived");
+        "keys are on their way to or from shard "
+            + id
+            + "; try again when they have arrived, or cancel that move");
   }
 
   private static Order refused(String code, String reason) {

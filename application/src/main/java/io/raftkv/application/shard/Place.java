@@ -40,6 +40,12 @@ sealed interface Place permits LocalPlace, DistantPlace {
     return submit(new Command.ForClaims(step));
   }
 
+  /**
+   * Brings the group's directory up to this revision of the first group's, by the entries that
+   * differ. Returns whether the group has reached the revision.
+   */
+  CompletableFuture<Boolean> amendDirectory(long revision);
+
   /** Claims keys. The reply is {@code Claimed}, or has the reason why it is not. */
   CompletableFuture<VisitReply> claim(Visit.TakeClaim question);
 

@@ -73,7 +73,10 @@ final class RangePlans {
             above(groups, id -> layout.group(id).load(), rules.splitLoad()), BUSY_FOR, now);
     List<Pair> pairs = small.lasting(smallPairs(layout), rules.mergeAfter(), now);
     if (now - changedNanos < APART.toNanos()
-        || layout.map().live().stream().filter(Shard::isMoving).count() >= AT_ONCE) {
+        || layout.map().live().stream()
+                .filter(shard -> shard.isMoving() && !layout.isStalled(shard))
+                .count()
+            >= AT_ONCE) {
       return null;
     }
     Plan plan;

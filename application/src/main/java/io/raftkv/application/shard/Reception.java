@@ -1,5 +1,6 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.visit.ImageVisit;
 import io.raftkv.application.visit.Sender;
@@ -8,6 +9,7 @@ import io.raftkv.application.visit.SurveyVisit;
 import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
 import io.raftkv.application.visit.WatchVisit;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,6 +18,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class Reception {
   private static final VisitReply ABSENT = new VisitReply.Absent();
+
+  /** The greatest size of the keys in one answer. A message between nodes has 64 MiB at most. */
+  private static final long KEY_BYTES_MAX = 60L << 20;
 
   private final ShardGroups groups;
   private final HostedWatches watches;
@@ -44,13 +49,21 @@ public final class Reception {
       case Visit.TakeClaim question -> place.claim(question);
       case Visit.AskHolds(var keys) -> place.holds(keys).thenApply(reply -> reply);
       case Visit.AskLeased(long lease, var within, int keysAtMost) ->
-          place.leased(lease, within, keysAtMost).thenApply(reply -> reply);
+          place.leased(lease, within, keysAtMost).thenApply(Reception::bounded);
       case Visit.EndCopy(var lease) -> place.endCopy(lease).thenApply(VisitReply.CopyEnded::new);
       case Visit.Step(var command) -> place.submit(command).thenApply(VisitReply.Written::new);
+      case Visit.AmendDirectory(long revision) ->
+          place.amendDirectory(revision).thenApply(done -> new VisitReply.Holds(done, null));
       case SurveyVisit question -> groups.distant().survey().answer(place, question);
       case ImageVisit question -> images.answer(group, question);
       case WatchVisit question -> watches.answer(visit.shard(), question);
     };
+  }
+
+  private static VisitReply bounded(VisitReply.Keys reply) {
+    return reply.keys().stream().mapToLong(key -> 8 + key.size()).sum() > KEY_BYTES_MAX
+        ? new VisitReply.Keys(List.of(), Refusal.TOO_LARGE)
+        : reply;
   }
 
   /** Returns whether the group of a new shard must not answer the question yet. */

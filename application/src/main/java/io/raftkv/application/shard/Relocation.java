@@ -1,14 +1,12 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.visit.VisitReply;
-import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.Arrival;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
@@ -20,14 +18,14 @@ import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.Lease;
 import io.raftkv.domain.state.VersionedValue;
 import io.raftkv.domain.state.View;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,8 +37,11 @@ final class Relocation {
   /** The greatest number of keys in one step. */
   static final int KEYS_PER_STEP = 500;
 
-  /** The size after which a step is full. The last key may make it larger. */
+  /** The greatest size of a step with several keys. A larger key gets a step of its own. */
   private static final long BYTES_PER_STEP = 128L << 10;
+
+  /** The size of the parts of a value that no entry holds. Every group takes entries of 1 MiB. */
+  private static final int PART_BYTES = 512 << 10;
 
   /** The number of revisions that may be missing when the source releases the keys. */
   private static final long NEARLY_THERE = 200;
@@ -48,15 +49,12 @@ final class Relocation {
   /** The number of times to catch up. Under heavy load the target never comes that near. */
   private static final int ROUNDS_MAX = 10;
 
-  private static final Duration PAUSE = Duration.ofMillis(10);
-
   private final Group from;
   private final LocalPlace source;
   private final Place to;
   private final Shard shard;
   private final KeyRange range;
-  private final long attempt;
-  private final BooleanSupplier mayGoOn;
+  private final MoveAttempt attempt;
   private long copied; // the revision of the source up to which the target has all changes
 
   /** Says that the attempt cannot go on, and why. */
@@ -68,19 +66,13 @@ final class Relocation {
     }
   }
 
-  /**
-   * Creates an attempt.
-   *
-   * @param mayGoOn whether this node is still the one that moves keys
-   */
-  Relocation(LocalPlace from, Place to, Shard shard, long attempt, BooleanSupplier mayGoOn) {
+  Relocation(LocalPlace from, Place to, Shard shard, MoveAttempt attempt) {
     this.from = from.group();
     this.source = from;
     this.to = to;
     this.shard = shard;
     this.range = shard.range();
     this.attempt = attempt;
-    this.mayGoOn = mayGoOn;
   }
 
   void run() throws Stopped, InterruptedException {
@@ -98,18 +90,33 @@ final class Relocation {
     }
     Outcome.ShardStepDone release = release();
     while (release.hasMore()) { // transactions over several shards still have keys
-      pause(mayGoOn);
-      follow(from.stateMachine().view().revision());
+      awaitClaims();
       release = release();
     }
     long released = release.number();
     awaitApplied(from);
     follow(Math.max(released, from.stateMachine().view().revision()));
-    var _ = submit(to, new ShardStep.Hold(attempt, shard.move(), range, copied), mayGoOn);
+    var _ = attempt.submit(to, number -> new ShardStep.Hold(number, shard.move(), range, copied));
   }
 
   private Outcome.ShardStepDone release() throws Stopped, InterruptedException {
-    return submit(source, new ShardStep.Release(attempt, shard.move(), range), mayGoOn);
+    return attempt.submit(source, number -> new ShardStep.Release(number, shard.move(), range));
+  }
+
+  /**
+   * Waits for the transactions that have keys of the range now. One of them may wait long for a
+   * shard without a quorum, and each further release would pause all transactions of the source.
+   */
+  private void awaitClaims() throws Stopped, InterruptedException {
+    List<UUID> open = claims();
+    do {
+      attempt.pause();
+      follow(from.stateMachine().view().revision());
+    } while (!Collections.disjoint(open, claims()));
+  }
+
+  private List<UUID> claims() {
+    return from.stateMachine().territory().claims().touching(range);
   }
 
   /**
@@ -117,33 +124,20 @@ final class Relocation {
    * got that far. A new group serves nothing from its first step on.
    */
   private boolean targetHasAll() throws Stopped, InterruptedException {
-    try {
-      discard(to, attempt, range, mayGoOn);
-      return false;
-    } catch (Stopped e) {
-      if (to.holds(range).join().equals(new VisitReply.Holds(true, null))) {
-        return true;
-      }
-      throw e;
+    VisitReply.Holds target = to.holds(range).join();
+    if (target.refusal() != null) {
+      throw new Stopped("shard " + to.id() + " does not answer; start its nodes");
     }
+    if (!target.all()) {
+      discard(to, range, attempt);
+    }
+    return target.all();
   }
 
   /** Waits until this node knows all changes that were made before. */
   private void awaitApplied(Group group) throws Stopped, InterruptedException {
     while (group.readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal() != null) {
-      pause(mayGoOn);
-    }
-  }
-
-  private static void rest(Duration time) throws InterruptedException {
-    CountDownLatch never = new CountDownLatch(1);
-    var _ = never.await(time.toMillis(), TimeUnit.MILLISECONDS);
-  }
-
-  private static void pause(BooleanSupplier mayGoOn) throws Stopped, InterruptedException {
-    rest(PAUSE);
-    if (!mayGoOn.getAsBoolean()) {
-      throw new Stopped("another node goes on");
+      attempt.pause();
     }
   }
 
@@ -152,6 +146,7 @@ final class Relocation {
     copied = from.stateMachine().view().revision();
     KeyRange left = range;
     while (!left.isEmpty()) {
+      attempt.check();
       View view = from.stateMachine().view();
       KeySpace keySpace = from.stateMachine().keySpace();
       List<KeyEntry> page = new ArrayList<>();
@@ -180,17 +175,7 @@ final class Relocation {
   }
 
   private static Arrival arrival(Key key, VersionedValue versioned) {
-    return new Arrival(
-        key,
-        versioned.isTombstone()
-            ? null
-            : new Arrival.Content(
-                versioned.value(),
-                versioned.version(),
-                versioned.createRevision(),
-                versioned.modRevision(),
-                versioned.deadlineMillis(),
-                versioned.lease()));
+    return new Arrival(key, versioned.isTombstone() ? null : versioned.content());
   }
 
   /** Repeats the changes up to this revision at the target. */
@@ -226,13 +211,14 @@ final class Relocation {
     List<Arrival> step = new ArrayList<>();
     long bytes = 0;
     for (Arrival arrival : arrivals) {
-      step.add(arrival);
-      bytes += arrival.approximateBytes();
-      if (step.size() == KEYS_PER_STEP || bytes >= BYTES_PER_STEP) {
+      if (step.size() == KEYS_PER_STEP
+          || (!step.isEmpty() && bytes + arrival.approximateBytes() > BYTES_PER_STEP)) {
         send(step, revision);
         step.clear();
         bytes = 0;
       }
+      step.add(arrival);
+      bytes += arrival.approximateBytes();
     }
     if (!step.isEmpty()) {
       send(step, revision);
@@ -250,38 +236,43 @@ final class Relocation {
     }
     if (!leases.isEmpty()) {
       List<Long> ids = leases.stream().map(Arrival.LeaseCopy::id).distinct().toList();
-      var _ = submit(LocalPlace.first(source.groups()), new ShardStep.Lend(to.id(), ids), mayGoOn);
+      var _ =
+          attempt.submit(LocalPlace.first(source.groups()), _ -> new ShardStep.Lend(to.id(), ids));
     }
-    var _ =
-        submit(
-            to,
-            new ShardStep.Adopt(attempt, leases.stream().distinct().toList(), arrivals, revision),
-            mayGoOn);
+    List<Arrival.LeaseCopy> copies = leases.stream().distinct().toList();
+    if (attempt.offer(to, number -> new ShardStep.Adopt(number, copies, arrivals, revision))
+        == null) {
+      for (Arrival arrival : arrivals) {
+        sendInParts(arrival, copies, revision);
+      }
+    }
+  }
+
+  /** Sends a key that fits into no entry of the target's log. Nobody reads it there meanwhile. */
+  private void sendInParts(Arrival arrival, List<Arrival.LeaseCopy> leases, long revision)
+      throws Stopped, InterruptedException {
+    Key key = arrival.key();
+    Arrival.Content content = arrival.content();
+    List<Arrival> empty =
+        List.of(new Arrival(key, content == null ? null : content.with(Value.EMPTY)));
+    var _ = attempt.submit(to, number -> new ShardStep.Adopt(number, leases, empty, revision));
+    ByteBuffer rest = (content == null ? Value.EMPTY : content.value()).asReadOnlyBuffer();
+    while (rest.hasRemaining()) {
+      int offset = rest.position();
+      byte[] part = new byte[Math.min(PART_BYTES, rest.remaining())];
+      rest.get(part);
+      var _ =
+          attempt.submit(to, number -> new ShardStep.Append(number, key, offset, Value.wrap(part)));
+    }
   }
 
   /** Deletes what the group has of the range although it does not serve it. */
-  static void discard(Place group, long attempt, KeyRange range, BooleanSupplier mayGoOn)
+  static void discard(Place group, KeyRange range, MoveAttempt attempt)
       throws Stopped, InterruptedException {
-    ShardStep step = new ShardStep.Discard(attempt, range, KEYS_PER_STEP);
-    while (submit(group, step, mayGoOn).hasMore()) {
-      rest(Duration.ofMillis(1)); // other writes of the group come first
-    }
-  }
-
-  /** Submits a step until its outcome is known. All steps can be repeated. */
-  static Outcome.ShardStepDone submit(Place group, ShardStep step, BooleanSupplier mayGoOn)
-      throws Stopped, InterruptedException {
-    while (true) {
-      switch (group.submit(new Command.ForShards(step)).join()) {
-        case WriteReply.Applied(Outcome.ShardStepDone done) -> {
-          return done;
-        }
-        case WriteReply.Applied(Outcome other) ->
-            throw new Stopped("a step was refused: " + other.getClass().getSimpleName());
-        case WriteReply.Refused(Refusal why) when why == Refusal.TOO_LARGE ->
-            throw new Stopped("a step is too large for the log");
-        case WriteReply.Refused _, WriteReply.Unknown _, WriteReply.Denied _ -> pause(mayGoOn);
-      }
+    while (attempt
+        .submit(group, number -> new ShardStep.Discard(number, range, KEYS_PER_STEP))
+        .hasMore()) {
+      MoveAttempt.rest(Duration.ofMillis(1)); // other writes of the group come first
     }
   }
 }

@@ -19,6 +19,9 @@ public interface ShardGroups {
   /** Returns an executor for what has to wait until keys have moved. Its tasks never block. */
   ScheduledExecutorService waiting();
 
+  /** Returns the size of the largest entry in the log of a shard, by this node's settings. */
+  int entryBytesMax();
+
   /** Returns the table of shards as this node knows it now. */
   default ShardMap map() {
     return first().stateMachine().territory().map();

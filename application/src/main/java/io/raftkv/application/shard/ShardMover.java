@@ -2,6 +2,7 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.service.RecentBarrier;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -10,17 +11,21 @@ import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.RequestLimits;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the keys of shards that come or go. The node that leads the group which has the keys does
- * that. If it fails, the next leader begins anew.
+ * that. If it fails, the next leader begins anew. Each move has a thread of its own, so one that
+ * stalls holds up no other.
  */
 public final class ShardMover {
   /** The time after which a split is given up if the new group has still not formed. */
@@ -29,23 +34,46 @@ public final class ShardMover {
   private final ShardGroups groups;
   private final Duration settling;
   private final Consumer<String> log;
-  private final Map<Long, Long> formingNanos = new HashMap<>(); // when this node began to wait
+  private final MoveTurns turns;
+  private final Map<Long, Long> formingNanos = new ConcurrentHashMap<>(); // when the wait began
+  private final Map<Long, Long> failedNanos = new ConcurrentHashMap<>();
+  private final Set<Long> moving = ConcurrentHashMap.newKeySet();
+  private final Set<Long> tidying = ConcurrentHashMap.newKeySet();
+
+  /** Work that blocks. */
+  private interface Task {
+    void run() throws InterruptedException;
+  }
 
   /**
    * Creates a mover.
    *
    * @param settling the time for all nodes to open the group of a new shard, and for watches to
-   *     begin that were asked for before keys have moved
+   *     begin that were asked for before keys have moved. It is also the pause after a failure, and
+   *     the time for which a stalled move keeps its turn
    * @param log takes a line for the operator when something has ended or failed
    */
   public ShardMover(ShardGroups groups, Duration settling, Consumer<String> log) {
     this.settling = settling;
     this.groups = groups;
     this.log = log;
+    this.turns = new MoveTurns(settling);
   }
 
-  /** Moves what has to move now. Blocks, so it needs a thread of its own. */
+  /** Moves what has to move now, one shard after the other. Blocks. */
   public void look() throws InterruptedException {
+    start(Runnable::run);
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+  }
+
+  /**
+   * Begins to move what has to move now. Blocks while the first group has no leader.
+   *
+   * @param threads runs each task at once; the tasks block
+   */
+  public void start(Executor threads) {
     if (shards().isEmpty()) {
       return;
     }
@@ -56,26 +84,78 @@ public final class ShardMover {
                 .filter(shard -> shard.attempt() == 0 && led(shard.source()) != null)
                 .map(Shard::id)
                 .toList());
+    failedNanos.values().removeIf(at -> System.nanoTime() - at >= settling.toNanos());
     for (Shard shard : shards()) {
-      try {
-        look(shard);
-      } catch (Relocation.Stopped | CompletionException e) {
-        log.accept("shard " + shard.id() + " waits for another attempt: " + e.getMessage());
+      long id = shard.id();
+      if (!shard.isLive() && led(0) != null && age(shard) > RequestLimits.STANDARD.idleMillis()) {
+        remove(shard); // nobody repeats a request to it any more
       }
-      tidy(shard.id());
+      LocalPlace source = groups.map().hasTurn(shard) ? led(shard.source()) : null;
+      if (source != null && isDue(shard, source)) {
+        begin(threads, moving, id, () -> look(shard, source));
+      }
+      beginToTidy(threads, id);
     }
-    tidy(0);
+    beginToTidy(threads, 0);
   }
 
-  private void look(Shard shard) throws Relocation.Stopped, InterruptedException {
-    if (!shard.isLive() && led(0) != null && age(shard) > RequestLimits.STANDARD.idleMillis()) {
-      remove(shard); // nobody repeats a request to it any more
+  /** Runs the task unless one for the same id is running. */
+  private static void begin(Executor threads, Set<Long> running, long id, Task task) {
+    if (running.add(id)) {
+      threads.execute(
+          () -> {
+            try {
+              task.run();
+            } catch (InterruptedException stopping) {
+              Thread.currentThread().interrupt();
+            } finally {
+              running.remove(id);
+            }
+          });
     }
-    LocalPlace source = groups.map().hasTurn(shard) ? led(shard.source()) : null;
-    if (source != null
-        && (shard.attempt() > 0 || (age(shard) >= settling.toMillis() && hasFormed(shard)))) {
-      move(shard, source);
+  }
+
+  private boolean isDue(Shard shard, LocalPlace source) {
+    if (shard.attempt() == 0) {
+      return age(shard) >= settling.toMillis() && !failedNanos.containsKey(shard.id());
     }
+    // A replica that lags must hear that keys have left its group before they can return.
+    long waitMillis = Math.min(settling.toMillis(), RecentBarrier.LAG_MAX.toMillis());
+    return !serves(source, shard)
+        || (age(shard) >= waitMillis && !failedNanos.containsKey(shard.id()));
+  }
+
+  /** Returns whether the source still serves the keys. Otherwise clients wait for the move. */
+  private static boolean serves(LocalPlace source, Shard shard) {
+    return source.group().stateMachine().territory().holds(List.of(shard.range()));
+  }
+
+  private void look(Shard shard, LocalPlace source) throws InterruptedException {
+    try {
+      if (shard.attempt() > 0 || hasFormed(shard)) {
+        if (serves(source, shard)) {
+          turns.take(shard);
+        }
+        move(shard, source);
+      }
+    } catch (Relocation.Stopped | CompletionException e) {
+      if (isUnderWay(shard)) {
+        failedNanos.put(shard.id(), System.nanoTime());
+        log.accept("shard " + shard.id() + " waits for another attempt: " + e.getMessage());
+      }
+    } finally {
+      turns.end(shard);
+    }
+  }
+
+  /** Returns whether the table still has the move that this row describes. */
+  private boolean isUnderWay(Shard shard) {
+    Shard now = groups.map().find(shard.id());
+    return now != null
+        && now.stage() == shard.stage()
+        && now.partner() == shard.partner()
+        && now.sinceMillis() == shard.sinceMillis()
+        && now.range().equals(shard.range());
   }
 
   /** Returns the group if this node leads it, and null otherwise. */
@@ -110,17 +190,16 @@ public final class ShardMover {
     }
     long now = System.nanoTime();
     if (now - formingNanos.computeIfAbsent(shard.id(), _ -> now) > FORMING.toNanos()) {
-      // Later splits of the same shard lie between this one and the rest, so they go first.
-      for (Shard other : shards().reversed()) {
-        if (other.id() == shard.id() || (shard.partner() != 0 && other.occupies(shard.partner()))) {
-          remove(other);
-          log.accept(
-              "shard "
-                  + other.id()
-                  + " is given up, and its keys stay where they are: the nodes "
-                  + String.join(", ", shard.replicas().keySet())
-                  + " did not form a group");
-        }
+      List<Shard> splits = new ArrayList<>(groups.map().dependents(shard));
+      splits.add(shard);
+      for (Shard split : splits) {
+        remove(split);
+        log.accept(
+            "shard "
+                + split.id()
+                + " is given up, and its keys stay where they are: the nodes "
+                + String.join(", ", shard.replicas().keySet())
+                + " did not form a group");
       }
     }
     return false;
@@ -139,26 +218,27 @@ public final class ShardMover {
       throws Relocation.Stopped, InterruptedException {
     Map<String, String> nodes = nodesOf(shard.target());
     BooleanSupplier mayGoOn =
-        () -> led(source.id()) != null && nodesOf(shard.target()).equals(nodes);
+        () ->
+            led(source.id()) != null && isUnderWay(shard) && nodesOf(shard.target()).equals(nodes);
     Place first = LocalPlace.first(groups);
-    long attempt =
-        Relocation.submit(first, new ShardStep.Advance(shard.id(), shard.stage(), true), mayGoOn)
-            .number();
+    MoveAttempt ofTable = MoveAttempt.fixed(0, mayGoOn);
+    long number =
+        ofTable.submit(first, _ -> new ShardStep.Advance(shard.id(), shard.stage(), true)).number();
     Place target = target(shard);
     // Changes of the users reach the target from now on. Those from before have to come from here.
+    // The table is fresh afterwards, so no step is taken for a move that was cancelled before.
     if (groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal()
             != null
         || !new DirectorySpread(groups).tell(target).join()) {
       throw new Relocation.Stopped("the group does not take the users");
     }
-    new Relocation(source, target, shard, attempt, mayGoOn).run();
+    MoveAttempt attempt =
+        new MoveAttempt(first, shard.id(), number, mayGoOn, () -> turns.extend(shard));
+    attempt.check();
+    new Relocation(source, target, shard, attempt).run();
     boolean ends = shard.move().back();
-    var _ =
-        Relocation.submit(
-            first,
-            new ShardStep.Advance(
-                shard.id(), ends ? Shard.Stage.ENDED : Shard.Stage.SERVING, false),
-            mayGoOn);
+    Shard.Stage next = ends ? Shard.Stage.ENDED : Shard.Stage.SERVING;
+    var _ = ofTable.submit(first, _ -> new ShardStep.Advance(shard.id(), next, false));
     var _ = groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join();
     log.accept(
         "shard "
@@ -173,26 +253,29 @@ public final class ShardMover {
     return shard != null ? shard.replicas() : Map.of();
   }
 
-  /**
-   * Deletes the copies that a group still has of keys that it gave away. The table names the moves
-   * that had begun before, and the group refuses the deletion once a later move has reached it.
-   */
-  private void tidy(long id) throws InterruptedException {
+  private void beginToTidy(Executor threads, long id) {
     LocalPlace place = led(id);
-    if (place == null) {
-      return;
+    if (place != null && !strays(id, place.group().stateMachine()).isEmpty()) {
+      begin(threads, tidying, id, () -> tidy(place));
     }
+  }
+
+  /**
+   * Deletes the copies that a group has of keys that it gave away, or did not get in the end. The
+   * table names the moves that had begun before, and the group refuses the deletion once a later
+   * move has reached it.
+   */
+  private void tidy(LocalPlace place) throws InterruptedException {
+    long id = place.id();
     StateMachine state = place.group().stateMachine();
-    long attempt = state.territory().attempt();
-    if (state.territory().held().isAll()
-        || strays(id, state).isEmpty()
-        || groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal()
-            != null) {
+    MoveAttempt attempt = MoveAttempt.fixed(state.territory().attempt(), () -> led(id) != null);
+    if (groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal()
+        != null) {
       return;
     }
     try {
       for (KeyRange range : strays(id, state)) {
-        Relocation.discard(place, attempt, range, () -> led(id) != null);
+        Relocation.discard(place, range, attempt);
       }
     } catch (Relocation.Stopped e) {
       log.accept("shard " + id + " keeps copies of keys for now: " + e.getMessage());
@@ -201,6 +284,9 @@ public final class ShardMover {
 
   /** Returns the ranges in which the group has keys that it does not need. */
   private List<KeyRange> strays(long id, StateMachine state) {
+    if (state.territory().held().isAll()) {
+      return List.of();
+    }
     KeyRanges others = state.territory().held().complement();
     for (Shard shard : shards()) {
       if (shard.occupies(id) || (shard.source() == id && age(shard) < settling.toMillis())) {

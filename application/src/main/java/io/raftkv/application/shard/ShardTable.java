@@ -20,12 +20,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shows and changes the table of shards. {@link ShardMover} and {@link ShardMembers} do what the
  * table says.
  */
 public final class ShardTable implements Shards {
+  /** The reply to a step that the table has refused. */
+  static final Reply CHANGED =
+      new Reply.Failed(
+          new ChangeReply.Refused(
+              "shards_changed",
+              "another change of the shards came first; list them, and try again"));
+
   private final ShardGroups groups;
   private final ShardRules rules;
 
@@ -135,6 +143,10 @@ public final class ShardTable implements Shards {
   }
 
   private CompletableFuture<Reply> change(Request request, Layout layout) {
+    Shard cancelled = cancelledBy(request, layout.map());
+    if (cancelled != null) {
+      return new MoveCancellation(groups, this).run(cancelled);
+    }
     if (layout.nodes().isEmpty()) {
       return CompletableFuture.completedFuture(unavailable(Refusal.RECOVERING));
     }
@@ -150,12 +162,25 @@ public final class ShardTable implements Shards {
                 .thenCompose(half -> run(orders.halve(id, half, false)));
       }
       case Merge(long id, long into) -> run(orders.merge(id, into));
+      case Cancel(long id) -> run(orders.keepReplicas(id));
       case MoveReplica move -> run(orders.move(move));
       case Balance balance ->
           run(balance.drain() != null ? orders.drain(balance.drain()) : orders.balance());
       case KeepTogether keep -> run(orders.keep(keep));
       case LetSplit(KeyRange range) -> run(orders.letSplit(range));
     };
+  }
+
+  /** Returns the shard whose split or merge the request cancels; null if there is none. */
+  private static @Nullable Shard cancelledBy(Request request, ShardMap map) {
+    return map.live().stream()
+        .filter(
+            shard ->
+                (shard.isMoving() && request.equals(new Cancel(shard.id())))
+                    || (shard.stage() == Shard.Stage.FILLING
+                        && request.equals(new Merge(shard.id(), shard.partner()))))
+        .findFirst()
+        .orElse(null);
   }
 
   /** Submits the steps until one fails. This node's table shows them before the reply comes. */
@@ -186,22 +211,24 @@ public final class ShardTable implements Shards {
         .commit()
         .submit(new Command.ForShards(step))
         .thenApply(
-            reply ->
-                switch (reply) {
-                  case WriteReply.Applied(Outcome.ShardStepDone done) ->
-                      step instanceof ShardStep.Add ? new Reply.Begun(done.number()) : before;
-                  case WriteReply.Applied _, WriteReply.Denied _ ->
-                      new Reply.Failed(
-                          new ChangeReply.Refused(
-                              "shards_changed",
-                              "another change of the shards came first; list them, and try again"));
-                  case WriteReply.Refused(var why) -> unavailable(why);
-                  case WriteReply.Unknown(String why) ->
-                      new Reply.Failed(new ChangeReply.Unknown(why));
-                });
+            reply -> {
+              if (reply instanceof WriteReply.Applied(Outcome.ShardStepDone done)) {
+                return step instanceof ShardStep.Add ? new Reply.Begun(done.number()) : before;
+              }
+              return failure(reply);
+            });
   }
 
-  private static Reply unavailable(Refusal why) {
+  /** Returns the reply to a change whose step was not done. */
+  static Reply failure(WriteReply reply) {
+    return switch (reply) {
+      case WriteReply.Applied _, WriteReply.Denied _ -> CHANGED;
+      case WriteReply.Refused(var why) -> unavailable(why);
+      case WriteReply.Unknown(String why) -> new Reply.Failed(new ChangeReply.Unknown(why));
+    };
+  }
+
+  static Reply unavailable(Refusal why) {
     return new Reply.Failed(new ChangeReply.Unavailable(why));
   }
 }

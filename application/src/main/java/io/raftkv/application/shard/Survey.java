@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +37,15 @@ public final class Survey {
   /** The age at which a report no longer tells who leads. */
   private static final Duration STALE = Duration.ofSeconds(5);
 
+  /** The time for which the last report of a silent node still limits writes. */
+  private static final Duration LIMITING = Duration.ofMinutes(1);
+
   private final ShardGroups groups;
   private final Map<String, Heard> reports = new ConcurrentHashMap<>();
   private final Map<Long, Rates> rates = new ConcurrentHashMap<>();
   private volatile Map<Long, Description> descriptions = Map.of();
   private volatile String zone = "";
-  private volatile boolean always;
+
   private volatile Executor searching = Runnable::run;
   private volatile long replicasMax = Long.MAX_VALUE;
 
@@ -65,15 +69,10 @@ public final class Survey {
     this.groups = groups;
   }
 
-  /**
-   * Takes the settings of this node.
-   *
-   * @param withoutShards whether to ask the other nodes even while there are no shards
-   */
-  public void configure(String ownZone, long ownReplicasMax, boolean withoutShards) {
+  /** Takes the settings of this node. */
+  public void configure(String ownZone, long ownReplicasMax) {
     zone = ownZone;
     replicasMax = ownReplicasMax;
-    always = withoutShards;
   }
 
   /** Sets the thread that searches for borders, which reads all keys of a group. */
@@ -88,10 +87,7 @@ public final class Survey {
 
   /** Measures this node's load, and asks the other nodes. Call this method every second. */
   public void look() {
-    if (!always && groups.map().all().isEmpty()) {
-      rates.clear();
-      return;
-    }
+
     Map<Long, Group> own = own();
     rates.keySet().retainAll(own.keySet());
     own.forEach(
@@ -103,6 +99,45 @@ public final class Survey {
               Rates::then);
         });
     var _ = refresh();
+  }
+
+  /**
+   * Limits the writes of each group to the room that its fullest replica has, because only the node
+   * that takes a write can refuse it. Call this method several times a second.
+   */
+  public void limitWrites() {
+    long now = System.nanoTime();
+    Map<Long, Group> own = own();
+    Map<Long, Long> bytes = new HashMap<>();
+    own.forEach((id, group) -> bytes.put(id, group.stateMachine().bytes()));
+    List<SurveyReply.Report> others = new ArrayList<>();
+    reports.forEach(
+        (node, heard) -> {
+          if (!node.equals(groups.distant().nodeId())
+              && now - heard.askedNanos < LIMITING.toNanos()) {
+            others.add(heard.report);
+          }
+        });
+    Map<Long, Long> limits = limits(others, bytes);
+    own.forEach((id, group) -> group.store().limitByPeers(limits.getOrDefault(id, Long.MAX_VALUE)));
+  }
+
+  /**
+   * Returns the memory that each group may use, so that none of the nodes exceeds its quota.
+   *
+   * @param here the present sizes of this node's groups, which are newer than the reports
+   */
+  static Map<Long, Long> limits(List<SurveyReply.Report> nodes, Map<Long, Long> here) {
+    ToLongFunction<Description> size =
+        group -> Math.max(group.bytes(), here.getOrDefault(group.id(), 0L));
+    Map<Long, Long> limits = new HashMap<>();
+    for (SurveyReply.Report node : nodes) {
+      long room = node.quotaBytes() - node.groups().stream().mapToLong(size).sum();
+      for (Description group : node.groups()) {
+        limits.merge(group.id(), Math.max(0, room + size.applyAsLong(group)), Math::min);
+      }
+    }
+    return limits;
   }
 
   /** Asks all nodes that answer. The future completes when their reports count. */

@@ -16,6 +16,7 @@ import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Claim;
+import io.raftkv.domain.shard.Edit;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.LeaseTable;
 import io.raftkv.domain.state.Rehearsal;
@@ -192,6 +193,9 @@ final class TwoPhaseCommit {
         .anyMatch(group -> rehearsal.addedBytes(keysOf(group)) > claimed(group).roomBytes())) {
       return abort(call.refused(Refusal.STORE_FULL));
     }
+    if (home == 0 && others().anyMatch(group -> isTooLarge(rehearsal.edits(keysOf(group))))) {
+      return abort(call.refused(Refusal.TOO_LARGE));
+    }
     RequestId request = call.id();
     return commit(
         rehearsal,
@@ -199,6 +203,14 @@ final class TwoPhaseCommit {
             ? null
             : new ClaimStep.Answer(
                 Retries.clientOf(authority, request), request.sequence(), rehearsal.outcome()));
+  }
+
+  /**
+   * Returns whether a shard could not log these edits. The first group takes larger entries, and a
+   * transaction that it has committed must not fail in a shard.
+   */
+  private boolean isTooLarge(List<Edit> edits) {
+    return new ClaimStep.Settle(id, edits).approximateBytes() > groups.entryBytesMax();
   }
 
   /** Commits even if there are no edits: that proves that all claims have held at one time. */

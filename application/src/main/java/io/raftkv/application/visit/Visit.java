@@ -22,6 +22,7 @@ public record Visit(long shard, Question question) {
           EndCopy,
           Step,
           TakeClaim,
+          AmendDirectory,
           ImageVisit,
           WatchVisit,
           SurveyVisit {}
@@ -59,6 +60,12 @@ public record Visit(long shard, Question question) {
 
   /** Asks to end the copy of a lease that has ended. */
   public record EndCopy(Arrival.LeaseCopy lease) implements Question {}
+
+  /**
+   * Asks to bring the group's directory up to this revision of the first group's. The reply is
+   * {@code Holds}, and says whether the group has reached the revision.
+   */
+  public record AmendDirectory(long revision) implements Question {}
 
   /** Asks to apply a command of the store itself. */
   public record Step(Command.Internal command) implements Question {}

@@ -9,10 +9,14 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateMachine;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -63,6 +67,39 @@ final class ExpiryTest {
     assertTrue(swept.isDone());
     assertEquals(4, released, "the puts, then three commands of a thousand keys at most");
     assertEquals(200, machine.view().keys());
+  }
+
+  @Test
+  void copiesOfMovingKeysKeepNoOtherKeyFromExpiring() {
+    Expiry expiry = expiry();
+    put(2_500, 2_500);
+    KeyRange moving = KeyRange.prefix("k".getBytes(StandardCharsets.UTF_8));
+    var _ =
+        log.append(
+            new CommandBatch(
+                0,
+                List.of(
+                    new Command.Put(Key.of("other"), Value.EMPTY, 1_000, Precondition.NONE),
+                    new Command.ForShards(new ShardStep.Release(1, new Move(1, false), moving)))));
+    log.release();
+    var _ = expiry.sweep();
+    log.release();
+    assertEquals(2_500, machine.view().keys());
+  }
+
+  @Test
+  void longKeysExpireInCommandsThatEveryLogTakes() {
+    Expiry expiry = expiry();
+    for (int i = 0; i < 500; i++) {
+      Command put =
+          new Command.Put(Key.of(i + "k".repeat(4_000)), Value.EMPTY, 1, Precondition.NONE);
+      var _ = log.append(new CommandBatch(0, List.of(put)));
+      log.release();
+    }
+    for (CompletableFuture<?> swept = expiry.sweep(); !swept.isDone(); log.release()) {
+      assertTrue(Command.approximateBytes(log.appended.getLast().commands().getFirst()) < 1 << 20);
+    }
+    assertEquals(0, machine.view().keys());
   }
 
   @Test

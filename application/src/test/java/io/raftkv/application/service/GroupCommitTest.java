@@ -109,6 +109,18 @@ final class GroupCommitTest {
   }
 
   @Test
+  void aCommandThatIsTooLargeFailsAlone() {
+    HeldLog log = new HeldLog(1, false);
+    var replies = submit(commit(log, OPTIONS), 3);
+    log.release();
+    log.complete(new AppendReply.Refused(Refusal.TOO_LARGE));
+    log.complete(new AppendReply.Refused(Refusal.TOO_LARGE));
+    log.release();
+    assertEquals(new WriteReply.Refused(Refusal.TOO_LARGE), replies.get(1).join());
+    assertEquals(new WriteReply.Applied(new Outcome.Written(2, 1)), replies.get(2).join());
+  }
+
+  @Test
   void batchesAreBoundedByCountAndByBytes() {
     HeldLog log = new HeldLog(1, false);
     GroupCommit commit = commit(log, OPTIONS);

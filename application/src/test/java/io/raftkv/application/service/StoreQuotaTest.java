@@ -162,4 +162,13 @@ final class StoreQuotaTest {
     assertEquals(before - VALUE_BYTES + requests, store.statistics().memoryBytes());
     assertEquals(FULL, put("k0", VALUE_BYTES));
   }
+
+  @Test
+  void aFullReplicaOnAnotherNodeRefusesWritesHere() {
+    store.limit(2 * QUOTA_BYTES);
+    store.limitByPeers(QUOTA_BYTES);
+    assertEquals(FULL, put("more", VALUE_BYTES));
+    store.limitByPeers(Long.MAX_VALUE);
+    assertInstanceOf(WriteReply.Applied.class, put("more", VALUE_BYTES));
+  }
 }

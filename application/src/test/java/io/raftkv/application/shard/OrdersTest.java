@@ -87,6 +87,21 @@ final class OrdersTest {
   }
 
   @Test
+  void theMoveOfAReplicaCanBeCancelled() {
+    Shard before = cluster.map().live().getFirst();
+    assertRefused("not_moving", orders -> orders.keepReplicas(1));
+    cluster.orders().move(new Shards.MoveReplica(1, "n1", "n4")).steps().forEach(cluster::apply);
+    cluster.orders().keepReplicas(1).steps().forEach(cluster::apply);
+    assertEquals(before.replicas(), cluster.map().live().getFirst().replicas());
+  }
+
+  @Test
+  void aReplicaCanMoveWhileKeysDo() {
+    cluster.orders().merge(1, 0).steps().forEach(cluster::apply);
+    assertEquals(1, cluster.orders().move(new Shards.MoveReplica(1, "n1", "n4")).steps().size());
+  }
+
+  @Test
   void aNodeIsNeededOnceAnotherReplicaIsDown() {
     assertEquals(List.of(), cluster.layout().needing("n1"));
     cluster.answer("n2", false);

@@ -175,7 +175,7 @@ final class GroupFactory implements AutoCloseable {
     return "shard-" + shard;
   }
 
-  private int shardEntryBytes() {
+  int shardEntryBytes() {
     return Math.toIntExact(
         Math.max(SHARD_BATCH_BYTES, configuration.value(Settings.MAX_REQUEST_SIZE))
             + SHARD_BATCH_BYTES);

@@ -104,6 +104,11 @@ final class ShardHost implements ShardGroups {
     return waiting;
   }
 
+  @Override
+  public int entryBytesMax() {
+    return factory.shardEntryBytes();
+  }
+
   Tenants tenants() {
     return tenants;
   }

@@ -58,7 +58,7 @@ final class ShardUpkeep {
     groups
         .distant()
         .survey()
-        .configure(configuration.value(ShardSettings.ZONE), factory.shardsMax(), rules.splits());
+        .configure(configuration.value(ShardSettings.ZONE), factory.shardsMax());
   }
 
   /** Returns the tasks to run every second. None blocks. */

@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -72,6 +73,8 @@ final class Ticks {
   private final ScheduledExecutorService keys = thread("raftkv-keys");
   private final ScheduledExecutorService opening = thread("raftkv-shards");
   private final ScheduledExecutorService moving = thread("raftkv-moves");
+  private final ExecutorService moves =
+      Executors.newCachedThreadPool(Thread.ofPlatform().name("raftkv-move").daemon().factory());
   private final ScheduledExecutorService planning = thread("raftkv-planning");
   private final ScheduledExecutorService halving = thread("raftkv-halving");
 
@@ -160,15 +163,12 @@ final class Ticks {
     every(SHARDS, new LeaseCopies(shards)::endOrphans);
     every(SHARDS, new DirectorySpread(shards)::lookAfterOwn);
     shardUpkeep.get().tasks().forEach(task -> every(MEMBERS, planning, task));
+    every(SHARDS, planning, shards.distant().survey()::limitWrites);
     every(SHARDS, new ClaimRecovery(shards, System::nanoTime)::look);
   }
 
   private void moveKeys() {
-    try {
-      mover.look();
-    } catch (InterruptedException stopping) {
-      Thread.currentThread().interrupt();
-    }
+    mover.start(move -> moves.execute(() -> run(move)));
   }
 
   private void abandonOverdue() {
@@ -237,6 +237,7 @@ final class Ticks {
     keys.shutdownNow();
     opening.shutdownNow();
     moving.shutdownNow();
+    moves.shutdownNow();
     planning.shutdownNow();
     halving.shutdownNow();
   }

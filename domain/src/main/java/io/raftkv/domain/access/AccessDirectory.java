@@ -22,6 +22,9 @@ public final class AccessDirectory {
   /** The largest number of API keys of a user. */
   public static final int KEYS_PER_USER_MAX = 100;
 
+  /** The largest size of all API keys of a user who is no admin, in bytes. */
+  public static final int KEY_BYTES_PER_USER_MAX = 256 << 10;
+
   /** The largest number of remembered tokens of a user. One more revocation ends all its tokens. */
   public static final int REVOKED_PER_USER_MAX = 1_000;
 
@@ -106,6 +109,17 @@ public final class AccessDirectory {
     return DirectoryContent.sorted(
         content.keys.all(),
         Comparator.comparingLong(ApiKey::createdMillis).thenComparing(ApiKey::id));
+  }
+
+  /**
+   * Returns whether the user's API keys and this one stay within {@link #KEY_BYTES_PER_USER_MAX}.
+   */
+  public boolean hasRoomFor(ApiKey key) {
+    long bytes = key.approximateBytes();
+    for (ApiKey other : content.keys.all()) {
+      bytes += other.userId().equals(key.userId()) ? other.approximateBytes() : 0;
+    }
+    return bytes <= KEY_BYTES_PER_USER_MAX;
   }
 
   /** Returns all named roles, ordered by name. */

@@ -1,5 +1,30 @@
 package io.raftkv.domain.access;
 
+import java.nio.charset.StandardCharsets;
+
 /** An entry of the {@link AccessDirectory}, as snapshots store it. */
 public sealed interface DirectoryEntry
-    permits DirectoryHead, NamedRole, User, ApiKey, RevokedToken, CredentialDemand {}
+    permits DirectoryHead, NamedRole, User, ApiKey, RevokedToken, CredentialDemand {
+  /** Returns the approximate size in the log, in bytes. */
+  default int approximateBytes() {
+    return switch (this) {
+      case DirectoryHead _, RevokedToken _ -> 48;
+      case CredentialDemand(String secret) -> 8 + secret.length();
+      case ApiKey key -> 100 + bytes(key.name()) + key.scope().bytes();
+      case User user ->
+          56
+              + bytes(user.name())
+              + bytes(user.passwordHash())
+              + user.scope().bytes()
+              + user.roles().stream().mapToInt(DirectoryEntry::bytes).sum();
+      case NamedRole role ->
+          8
+              + bytes(role.name())
+              + role.permissions().stream().mapToInt(one -> 12 + one.range().boundBytes()).sum();
+    };
+  }
+
+  private static int bytes(String text) {
+    return 1 + text.getBytes(StandardCharsets.UTF_8).length;
+  }
+}

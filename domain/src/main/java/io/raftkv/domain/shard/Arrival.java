@@ -33,6 +33,11 @@ public record Arrival(Key key, @Nullable Content content) {
         throw new IllegalArgumentException("impossible numbers of a key");
       }
     }
+
+    /** Returns the same numbers with another value. */
+    public Content with(Value other) {
+      return new Content(other, version, createRevision, modRevision, deadlineMillis, lease);
+    }
   }
 
   /**

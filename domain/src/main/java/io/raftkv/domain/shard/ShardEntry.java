@@ -57,7 +57,8 @@ public sealed interface ShardEntry
   }
 
   /**
-   * A move that has ended lately. Clients may still repeat writes that only its source remembers.
+   * A move that has ended lately. Clients may still repeat writes that only its source remembers. A
+   * cancelled merge counts as a move from the shard to itself.
    *
    * @param source the group that had the keys before
    * @param attempt the attempt in which the source gave the keys away

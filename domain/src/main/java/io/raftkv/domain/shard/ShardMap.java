@@ -17,8 +17,6 @@ public final class ShardMap {
 
   private static final Comparator<@Nullable Key> FIRST_TO_LAST =
       Comparator.nullsFirst(Comparator.naturalOrder());
-  private static final Comparator<Shard> OLDEST_FIRST =
-      Comparator.comparingLong(Shard::sinceMillis).thenComparingLong(Shard::id);
 
   private final List<Shard> all;
   private final List<Shard> live;
@@ -140,14 +138,30 @@ public final class ShardMap {
   }
 
   /**
-   * Returns whether the keys of the shard may move now. Two moves of one group would stop each
-   * other again and again, so they take turns.
+   * Returns the later splits of the same shard that lie between this split and the rest of that
+   * shard, the latest first. This split can only be cancelled together with them.
    */
+  public List<Shard> dependents(Shard split) {
+    return all.reversed().stream().filter(other -> dependsOn(other, split)).toList();
+  }
+
+  /** Returns whether the keys of the shard may move now, since it depends on no other split. */
   public boolean hasTurn(Shard shard) {
-    return shard.isMoving()
-        && live.stream()
-            .noneMatch(
-                other -> other.occupies(shard.partner()) && OLDEST_FIRST.compare(other, shard) < 0);
+    return shard.isMoving() && live.stream().noneMatch(other -> dependsOn(shard, other));
+  }
+
+  private boolean dependsOn(Shard later, Shard earlier) {
+    Shard host = find(earlier.partner());
+    return host != null
+        && later.id() > earlier.id()
+        && later.partner() == host.id()
+        && later.stage() == Shard.Stage.FILLING
+        && earlier.stage() == Shard.Stage.FILLING
+        && isBelow(later, host) == isBelow(earlier, host);
+  }
+
+  private static boolean isBelow(Shard one, Shard other) {
+    return FIRST_TO_LAST.compare(one.range().from(), other.range().from()) < 0;
   }
 
   /** Returns the memory that the shard may use; 0 if it has no quota of its own. */

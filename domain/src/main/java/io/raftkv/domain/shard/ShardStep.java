@@ -1,7 +1,9 @@
 package io.raftkv.domain.shard;
 
 import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
 import java.util.List;
 import java.util.Map;
 
@@ -74,6 +76,19 @@ public sealed interface ShardStep {
   record Remove(long id) implements ForTable {}
 
   /**
+   * Gives the present attempt of a move a higher number, which is the outcome. It is refused if
+   * another attempt has begun since.
+   */
+  record Renumber(long id, long attempt) implements ForTable {}
+
+  /**
+   * Ends a move whose source still serves the keys, and refuses to release them in this attempt. A
+   * new shard is removed, and a merging one serves again. It is refused if another attempt has
+   * begun since.
+   */
+  record Cancel(long id, long attempt) implements ForTable {}
+
+  /**
    * The group no longer serves the keys of the range. While some of them are claimed, the step only
    * pauses further claims, and must be repeated.
    */
@@ -93,6 +108,13 @@ public sealed interface ShardStep {
       arrivals = List.copyOf(arrivals);
     }
   }
+
+  /**
+   * Appends to the value of an adopted key that is too large for one entry of the log.
+   *
+   * @param offset the size of the value before this part
+   */
+  record Append(long attempt, Key key, int offset, Value part) implements ShardStep {}
 
   /**
    * The group serves the keys of the range from now on.
@@ -146,6 +168,22 @@ public sealed interface ShardStep {
     }
   }
 
+  /**
+   * Changes some entries of a directory that is too large for {@link AdoptDirectory}.
+   *
+   * @param base the hash of the directory from which the step was computed. Any other directory
+   *     refuses the step
+   * @param removed the entries that go, and those that an added one replaces
+   */
+  record AmendDirectory(long base, List<DirectoryEntry> removed, List<DirectoryEntry> added)
+      implements ShardStep {
+    /** Copies the lists. */
+    public AmendDirectory {
+      removed = List.copyOf(removed);
+      added = List.copyOf(added);
+    }
+  }
+
   /** Returns the approximate size in memory and in the log, in bytes. */
   default int approximateBytes() {
     return switch (this) {
@@ -163,11 +201,18 @@ public sealed interface ShardStep {
         }
         yield sum;
       }
-      case AdoptDirectory directory -> 64 + 512 * directory.entries().size();
       case KeepLapsed _ -> 64;
+      case Append append -> 64 + append.key().size() + append.part().size();
+      case AdoptDirectory directory -> 64 + bytes(directory.entries());
+      case AmendDirectory amend -> 64 + bytes(amend.removed()) + bytes(amend.added());
       case Lend lend -> 64 + 8 * lend.leases().size();
       case EndCopies end -> 64 + 16 * end.leases().size();
-      case Advance _, Merge _, Remove _, CopyLease _ -> 64;
+      case Advance _, Merge _, Remove _, CopyLease _, Renumber _, Cancel _ -> 64;
     };
+  }
+
+  private static int bytes(List<DirectoryEntry> entries) {
+    long sum = entries.stream().mapToLong(DirectoryEntry::approximateBytes).sum();
+    return (int) Math.min(sum, Integer.MAX_VALUE / 4);
   }
 }

@@ -70,7 +70,7 @@ public final class Claims {
   }
 
   /** Returns whether one of the keys is claimed. */
-  boolean blockAny(Iterable<Key> keys) {
+  public boolean blockAny(Iterable<Key> keys) {
     if (!open.isEmpty()) {
       for (Key key : keys) {
         if (block(KeyRange.of(key))) {
@@ -83,7 +83,15 @@ public final class Claims {
 
   /** Returns whether a transaction that is not over has keys in the range. */
   boolean touch(KeyRange range) {
-    return open.stream().anyMatch(claim -> !claim.keys().intersect(range).isEmpty());
+    return !touching(range).isEmpty();
+  }
+
+  /** Returns the transactions that are not over, and have keys in the range. */
+  public List<UUID> touching(KeyRange range) {
+    return open.stream()
+        .filter(claim -> !claim.keys().intersect(range).isEmpty())
+        .map(Claim::id)
+        .toList();
   }
 
   void add(Claim claim) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.Predicate;
 
 /** The keys that have a deadline. The apply thread writes while any number of threads read. */
 public final class DeadlineIndex {
@@ -22,12 +23,25 @@ public final class DeadlineIndex {
 
   /** Returns at most {@code atMost} keys whose deadline has passed, the earliest deadline first. */
   public List<Lapsed> due(long nowMillis, int atMost) {
+    return due(nowMillis, atMost, Long.MAX_VALUE, _ -> true);
+  }
+
+  /**
+   * Works as {@link #due(long, int)}, and skips the keys that are not wanted.
+   *
+   * @param bytesMax the size of the keys after which no more follow
+   */
+  public List<Lapsed> due(long nowMillis, int atMost, long bytesMax, Predicate<Key> isWanted) {
     List<Lapsed> due = new ArrayList<>();
+    long bytes = 0;
     for (Deadline deadline : deadlines) {
-      if (deadline.atMillis() > nowMillis || due.size() == atMost) {
+      if (deadline.atMillis() > nowMillis || due.size() == atMost || bytes >= bytesMax) {
         break;
       }
-      due.add(new Lapsed(deadline.key(), deadline.revision()));
+      if (isWanted.test(deadline.key())) {
+        due.add(new Lapsed(deadline.key(), deadline.revision()));
+        bytes += deadline.key().size();
+      }
     }
     return due;
   }

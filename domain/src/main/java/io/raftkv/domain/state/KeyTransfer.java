@@ -2,7 +2,9 @@ package io.raftkv.domain.state;
 
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.Arrival;
+import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +78,20 @@ final class KeyTransfer {
   private void add(Key key, VersionedValue next) {
     living.add(key, next);
     replace(key, next);
+  }
+
+  /**
+   * Appends to the value of a key if the value has this size. Otherwise the part is a repetition,
+   * or the key has left with its lease.
+   */
+  void append(Key key, int size, Value part, long revision) {
+    @Nullable VersionedValue current = keySpace.newest(key);
+    if (current != null && !current.isTombstone() && current.value().size() == size) {
+      ByteBuffer whole = ByteBuffer.allocate(size + part.size());
+      current.value().writeTo(whole);
+      part.writeTo(whole);
+      adopt(new Arrival(key, current.content().with(Value.wrap(whole.array()))), revision);
+    }
   }
 
   /** Deletes the key if it exists. */

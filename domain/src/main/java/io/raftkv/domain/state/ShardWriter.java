@@ -1,7 +1,5 @@
 package io.raftkv.domain.state;
 
-import io.raftkv.domain.access.AccessDirectory;
-import io.raftkv.domain.access.DirectoryHead;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRange;
@@ -37,6 +35,7 @@ final class ShardWriter {
       case ShardStep.ForTable change -> TableWriter.apply(change, territory, nowMillis);
       case ShardStep.Release release -> release(release);
       case ShardStep.Adopt adopt -> adopt(adopt);
+      case ShardStep.Append append -> append(append);
       case ShardStep.Hold hold -> hold(hold);
       case ShardStep.Discard discard -> discard(discard);
       case ShardStep.CopyLease(Arrival.LeaseCopy lease) -> {
@@ -57,7 +56,7 @@ final class ShardWriter {
         territory.keepLapsed();
         yield done(keys.revision());
       }
-      case ShardStep.AdoptDirectory _ ->
+      case ShardStep.AdoptDirectory _, ShardStep.AmendDirectory _ ->
           throw new IllegalArgumentException("a step about the directory");
     };
   }
@@ -125,6 +124,14 @@ final class ShardWriter {
     return done(keys.revision());
   }
 
+  private Outcome append(ShardStep.Append append) {
+    if (!territory.isLatest(append.attempt()) || territory.holds(append.key())) {
+      return REFUSED;
+    }
+    keys.transfer().append(append.key(), append.offset(), append.part(), keys.revision());
+    return done(keys.revision());
+  }
+
   private Outcome discard(ShardStep.Discard discard) {
     if (!territory.isLatest(discard.attempt())
         || !territory.held().intersect(discard.range()).isEmpty()) {
@@ -145,22 +152,5 @@ final class ShardWriter {
         .limit(discard.keysAtMost())
         .forEach(entry -> keys.transfer().discard(entry.key(), keys.revision()));
     return new Outcome.ShardStepDone(found.size(), hasMore);
-  }
-
-  /** Returns the first group's directory, unless this group knows a later state of it. */
-  static AccessDirectory newer(
-      AccessDirectory known, ShardStep.AdoptDirectory step, StateHash hash) {
-    boolean isNewer =
-        step.entries().stream()
-            .anyMatch(
-                entry ->
-                    entry instanceof DirectoryHead(long revision) && revision > known.revision());
-    if (!isNewer) {
-      return known;
-    }
-    known.entries().forEach(hash::removed);
-    AccessDirectory adopted = new AccessDirectory(hash);
-    step.entries().forEach(adopted::load);
-    return adopted;
   }
 }

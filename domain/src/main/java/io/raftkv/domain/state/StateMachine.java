@@ -309,10 +309,13 @@ public final class StateMachine {
 
   private Outcome apply(ShardStep step) {
     if (step instanceof ShardStep.AdoptDirectory adopt) {
-      directory = ShardWriter.newer(directory, adopt, hash);
-      return new Outcome.ShardStepDone(directory.revision(), false);
+      directory = DirectoryCopy.newer(directory, adopt, hash);
+    } else if (step instanceof ShardStep.AmendDirectory amend) {
+      directory = DirectoryCopy.amended(directory, amend, hash);
+    } else {
+      return new ShardWriter(territory, keys, leases, requests.nowMillis()).apply(step);
     }
-    return new ShardWriter(territory, keys, leases, requests.nowMillis()).apply(step);
+    return new Outcome.ShardStepDone(directory.revision(), false);
   }
 
   private Outcome sentBy(Command.SentBy sent) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /** Applies the steps that change the table of shards. Apply thread only. */
 final class TableWriter {
@@ -58,6 +59,14 @@ final class TableWriter {
         yield done(id);
       }
       case ShardStep.Remove(long id) -> remove(id);
+      case ShardStep.Renumber(long id, long attempt) -> {
+        Shard shard = moving(id, attempt);
+        yield shard == null ? REFUSED : advance(new ShardStep.Advance(id, shard.stage(), true));
+      }
+      case ShardStep.Cancel(long id, long attempt) -> {
+        Shard shard = moving(id, attempt);
+        yield shard == null ? REFUSED : cancel(shard);
+      }
       case ShardStep.KeepTogether(ShardEntry.Together keys) -> {
         together.removeIf(other -> other.range().equals(keys.range()));
         together.add(keys);
@@ -121,7 +130,9 @@ final class TableWriter {
       return REFUSED;
     }
     if (ahead == 1 && !shard.isMoving()) {
-      return merge(shard.id(), 0);
+      return handovers.stream().anyMatch(move -> isCancelOf(shard, move))
+          ? REFUSED
+          : merge(shard.id(), 0);
     }
     if (ahead == 1) {
       handovers.add(
@@ -147,6 +158,32 @@ final class TableWriter {
       put(partner.over(both).withAttempt(Math.max(partner.attempt(), shard.attempt())));
     }
     return partner == null || both != null;
+  }
+
+  /** Returns the shard if its keys move in this attempt, and null otherwise. */
+  private @Nullable Shard moving(long id, long attempt) {
+    Shard shard = before.find(id);
+    return shard != null && shard.isMoving() && shard.attempt() == attempt ? shard : null;
+  }
+
+  private Outcome cancel(Shard shard) {
+    if (shard.stage() == Shard.Stage.RETURNING) {
+      put(shard.in(Shard.Stage.SERVING, nowMillis));
+      handovers.add(new ShardEntry.Handover(shard.range(), shard.id(), shard.attempt(), nowMillis));
+    } else if (joinPartner(shard)) {
+      shards.remove(shard);
+    } else {
+      return REFUSED;
+    }
+    return done(shard.id());
+  }
+
+  /**
+   * Returns whether the handover is that of a cancelled merge, from the shard to itself. A late
+   * step of that merge would otherwise begin another one.
+   */
+  private static boolean isCancelOf(Shard shard, ShardEntry.Handover move) {
+    return shard.isLive() && move.source() == shard.id() && move.attempt() == shard.attempt();
   }
 
   private Outcome remove(long id) {

@@ -109,6 +109,11 @@ public final class Territory {
         || KeyNeed.of(command).allMatch(need -> isFree(need.range()));
   }
 
+  /** Returns whether the group serves the key, and no transaction has claimed it. */
+  public boolean isFree(Key key) {
+    return holds(key) && (claims.open().isEmpty() || !claims.block(KeyRange.of(key)));
+  }
+
   /** Returns whether the group serves all keys of the range, and none is claimed. */
   boolean isFree(KeyRange range) {
     return held.covers(range) && !claims.block(range);

@@ -2,6 +2,7 @@ package io.raftkv.domain.state;
 
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.Arrival;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -164,5 +165,11 @@ public sealed class VersionedValue {
 
   void cutHistory() {
     PREVIOUS.setRelease(this, null);
+  }
+
+  /** Returns this version as it moves to another group. It must not be a tombstone. */
+  public Arrival.Content content() {
+    return new Arrival.Content(
+        value(), version(), createRevision(), modRevision(), deadlineMillis(), lease());
   }
 }

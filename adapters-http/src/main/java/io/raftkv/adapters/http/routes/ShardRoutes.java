@@ -55,6 +55,9 @@ final class ShardRoutes {
         Route.at("/cluster/shards/{id}/move")
             .on(Methods.POST, Rule.MANAGE_CLUSTER, "move a replica to another node", this::move));
     routes.add(
+        Route.at("/cluster/shards/{id}/cancel")
+            .on(Methods.POST, Rule.MANAGE_CLUSTER, "cancel a split, merge or move", this::cancel));
+    routes.add(
         Route.at("/cluster/shards/balance")
             .on(
                 Methods.POST,
@@ -172,6 +175,10 @@ final class ShardRoutes {
     change(call, new Shards.Merge(id(call), into == null ? 0 : id(into)));
   }
 
+  private void cancel(Call call) {
+    change(call, new Shards.Cancel(id(call)));
+  }
+
   private void move(Call call) {
     change(
         call,
@@ -261,6 +268,7 @@ final class ShardRoutes {
       case Shards.Merge(_, long into) ->
           into == 0 ? "the keys return to the first group" : "the keys move to shard " + into;
       case Shards.MoveReplica _, Shards.Balance _ -> "the replica moves";
+      case Shards.Cancel _ -> "the move is cancelled";
       case Shards.KeepTogether _ -> "the keys stay together";
       case Shards.LetSplit _ -> "the keys may be split";
     };

@@ -68,6 +68,7 @@ final class RulesTest extends LockedTestCase {
       ADMIN  DELETE /cluster/shards/{id}
       ADMIN  POST /cluster/shards/{id}/split
       ADMIN  POST /cluster/shards/{id}/move
+      ADMIN  POST /cluster/shards/{id}/cancel
       ADMIN  POST /cluster/shards/balance
       ADMIN  GET /cluster/shards/together
       ADMIN  POST /cluster/shards/together

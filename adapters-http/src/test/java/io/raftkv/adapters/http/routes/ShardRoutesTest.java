@@ -128,6 +128,7 @@ final class ShardRoutesTest extends HttpTestCase {
   void refusesMalformedChanges() throws IOException {
     assertEquals(400, delete(PATH + "/3?into=x").status());
     assertEquals(400, post(PATH + "/3/move", "{\"to\":\"n1\"}").status());
+    assertEquals(400, post(PATH + "/x/cancel", "").status());
     assertEquals(400, post(PATH + "/balance", "{\"drain\":\"\"}").status());
     assertEquals(400, post(PATH + "/together", "{\"prefix\":\"a\",\"quota_bytes\":-1}").status());
     assertTrue(server.shards.asked.isEmpty());

@@ -46,6 +46,7 @@ final class BatchFormat {
   private static boolean needsFifth(Command command) {
     return switch (command) {
       case Command.ForShards(ShardStep.KeepLapsed _) -> true;
+      case Command.ForShards(ShardStep step) -> ShardCodec.needsFifthFormat(step);
       case Command.SentBy by -> needsFifth(by.command());
       case Command.GrantLease grant -> grant.owner() != null;
       default -> false;

@@ -33,6 +33,10 @@ final class ShardCodec {
   private static final byte KEEP_TOGETHER = 14;
   private static final byte LET_SPLIT = 15;
   private static final byte LEND = 16;
+  private static final byte APPEND = 17;
+  private static final byte AMEND_DIRECTORY = 18;
+  private static final byte RENUMBER = 19;
+  private static final byte CANCEL = 20;
   private static final byte KEEP_LAPSED = 37;
 
   private static final int CONTENT_BYTES = 4 + 5 * Long.BYTES;
@@ -47,7 +51,7 @@ final class ShardCodec {
           case ShardStep.Advance _ -> 10;
           case ShardStep.Place(_, var replicas) -> 8 + ShardEntryCodec.size(replicas);
           case ShardStep.Remove _ -> 8;
-          case ShardStep.Merge _ -> 16;
+          case ShardStep.Merge _, ShardStep.Renumber _, ShardStep.Cancel _ -> 16;
           case ShardStep.KeepTogether(var keys) -> 8 + RangeCodec.size(keys.range());
           case ShardStep.LetSplit(KeyRange range) -> RangeCodec.size(range);
           case ShardStep.Release release -> 17 + RangeCodec.size(release.range());
@@ -60,18 +64,30 @@ final class ShardCodec {
             }
             yield size;
           }
-          case ShardStep.AdoptDirectory(List<DirectoryEntry> entries) -> {
-            int size = 4;
-            for (DirectoryEntry entry : entries) {
-              size = Math.addExact(size, DirectoryCodec.size(entry));
-            }
-            yield size;
-          }
+          case ShardStep.Append append -> 16 + KeyCodec.size(append.key()) + append.part().size();
+          case ShardStep.AdoptDirectory(List<DirectoryEntry> entries) -> size(entries);
+          case ShardStep.AmendDirectory amend -> 8 + size(amend.removed()) + size(amend.added());
           case ShardStep.Lend lend -> 12 + 8 * lend.leases().size();
           case ShardStep.CopyLease _ -> 16;
           case ShardStep.KeepLapsed _ -> 0;
           case ShardStep.EndCopies end -> 4 + 16 * end.leases().size();
         };
+  }
+
+  private static int size(List<DirectoryEntry> entries) {
+    int size = 4;
+    for (DirectoryEntry entry : entries) {
+      size = Math.addExact(size, DirectoryCodec.size(entry));
+    }
+    return size;
+  }
+
+  /** Returns whether the step needs the fifth format of batches. */
+  static boolean needsFifthFormat(ShardStep step) {
+    return step instanceof ShardStep.Append
+        || step instanceof ShardStep.AmendDirectory
+        || step instanceof ShardStep.Renumber
+        || step instanceof ShardStep.Cancel;
   }
 
   private static int size(Arrival arrival) {
@@ -112,10 +128,17 @@ final class ShardCodec {
       }
       case ShardStep.Discard(long attempt, KeyRange range, int keysAtMost) ->
           RangeCodec.encode(range, out.put(DISCARD).putLong(attempt).putInt(keysAtMost));
-      case ShardStep.AdoptDirectory(List<DirectoryEntry> entries) -> {
-        out.put(ADOPT_DIRECTORY).putInt(entries.size());
-        entries.forEach(entry -> DirectoryCodec.encode(entry, out));
+      case ShardStep.Append(long attempt, Key key, int offset, Value part) -> {
+        KeyCodec.encode(key, out.put(APPEND).putLong(attempt));
+        part.writeTo(out.putInt(offset).putInt(part.size()));
       }
+      case ShardStep.AdoptDirectory(var entries) -> encode(entries, out.put(ADOPT_DIRECTORY));
+      case ShardStep.AmendDirectory(long base, var removed, var added) -> {
+        encode(removed, out.put(AMEND_DIRECTORY).putLong(base));
+        encode(added, out);
+      }
+      case ShardStep.Renumber(long id, long from) -> out.put(RENUMBER).putLong(id).putLong(from);
+      case ShardStep.Cancel(long id, long attempt) -> out.put(CANCEL).putLong(id).putLong(attempt);
       case ShardStep.Lend(long shard, var leases) -> {
         out.put(LEND).putLong(shard).putInt(leases.size());
         leases.forEach(out::putLong);
@@ -127,6 +150,11 @@ final class ShardCodec {
         leases.forEach(lease -> encode(lease, out));
       }
     }
+  }
+
+  private static void encode(List<DirectoryEntry> entries, ByteBuffer out) {
+    out.putInt(entries.size());
+    entries.forEach(entry -> DirectoryCodec.encode(entry, out));
   }
 
   private static void encode(Move move, ByteBuffer out) {
@@ -191,6 +219,13 @@ final class ShardCodec {
         yield new ShardStep.Discard(attempt, RangeCodec.decode(in), keysAtMost);
       }
       case ADOPT_DIRECTORY -> new ShardStep.AdoptDirectory(list(in, DirectoryCodec::decode));
+      case AMEND_DIRECTORY ->
+          new ShardStep.AmendDirectory(
+              in.getLong(), list(in, DirectoryCodec::decode), list(in, DirectoryCodec::decode));
+      case APPEND ->
+          new ShardStep.Append(in.getLong(), KeyCodec.decode(in), in.getInt(), value(in));
+      case RENUMBER -> new ShardStep.Renumber(in.getLong(), in.getLong());
+      case CANCEL -> new ShardStep.Cancel(in.getLong(), in.getLong());
       case LEND -> new ShardStep.Lend(in.getLong(), list(in, ByteBuffer::getLong));
       case KEEP_LAPSED -> new ShardStep.KeepLapsed();
       case COPY_LEASE -> new ShardStep.CopyLease(lease(in));
@@ -216,20 +251,19 @@ final class ShardCodec {
     if (in.get() == 0) {
       return new Arrival(key, null);
     }
+    return new Arrival(
+        key,
+        new Arrival.Content(
+            value(in), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong()));
+  }
+
+  private static Value value(ByteBuffer in) {
     int length = in.getInt();
     if (length < 0 || length > in.remaining()) {
       throw new BufferUnderflowException();
     }
     byte[] value = new byte[length];
     in.get(value);
-    return new Arrival(
-        key,
-        new Arrival.Content(
-            Value.wrap(value),
-            in.getLong(),
-            in.getLong(),
-            in.getLong(),
-            in.getLong(),
-            in.getLong()));
+    return Value.wrap(value);
   }
 }

@@ -63,6 +63,9 @@
  *           | 11 shardId:u64 replicas (place) | 12 range replicas (add automatically)
  *           | 13 shardId:u64 into:u64 (merge) | 14 range quotaBytes:u64 (keep together)
  *           | 15 range (let split) | 16 shardId:u64 count:u32 leaseId:u64* (lend)
+ *           | 17 attempt:u64 key offset:u32 value (append; format 5, like the next three)
+ *           | 18 base:u64 count:u32 directoryEntry* count:u32 directoryEntry* (amend the directory)
+ *           | 19 shardId:u64 attempt:u64 (renumber) | 20 shardId:u64 attempt:u64 (cancel)
  * claimStep := 1 id home:u64 count:u32 range* (take)       the command's tag is 25
  *           | 2 id edits shares (0 | 1 client:text sequence:u64 outcome) (commit)
  *           | 3 id edits (settle) | 4 id (forget) | 5 millis:u64 (pause)

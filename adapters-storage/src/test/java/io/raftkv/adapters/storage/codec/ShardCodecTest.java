@@ -70,6 +70,10 @@ final class ShardCodecTest {
         new ShardStep.Add(RANGE, NODES),
         new ShardStep.Advance(3, Shard.Stage.SERVING, true),
         new ShardStep.Remove(4),
+        new ShardStep.Renumber(4, 5),
+        new ShardStep.Cancel(4, 6),
+        new ShardStep.Append(5, Key.of("a"), 6, Value.of("part")),
+        new ShardStep.AmendDirectory(-7, List.of(new DirectoryHead(2)), List.of(ANN, ANN)),
         new ShardStep.Lend(3, List.of(7L, 8L)),
         new ShardStep.Add(RANGE, NODES, true),
         new ShardStep.Merge(3, 4),
@@ -98,7 +102,11 @@ final class ShardCodecTest {
     ByteBuffer bytes = ByteBuffer.allocate(BatchEncoder.size(batch));
     BatchEncoder.encode(batch, bytes);
     assertEquals(0, bytes.remaining());
-    assertEquals(BatchFormat.FOURTH, bytes.get(0));
+    boolean isFifth =
+        step instanceof Command.ForShards(ShardStep inner)
+            && List.of("Renumber", "Cancel", "Append", "AmendDirectory")
+                .contains(inner.getClass().getSimpleName());
+    assertEquals(isFifth ? BatchFormat.FIFTH : BatchFormat.FOURTH, bytes.get(0));
     assertEquals(batch, BatchDecoder.decode(bytes.flip()));
     for (int length = 0; length < bytes.limit(); length++) {
       ByteBuffer beginning = bytes.slice(0, length);

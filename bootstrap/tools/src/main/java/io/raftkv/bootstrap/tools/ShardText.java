@@ -27,6 +27,10 @@ final class ShardText {
       case ShardStep.Hold _ -> "hold";
       case ShardStep.Discard _ -> "discard";
       case ShardStep.AdoptDirectory _ -> "adopt_directory";
+      case ShardStep.AmendDirectory _ -> "amend_directory";
+      case ShardStep.Append _ -> "append";
+      case ShardStep.Renumber _ -> "renumber";
+      case ShardStep.Cancel _ -> "cancel";
       case ShardStep.Lend _ -> "lend";
       case ShardStep.KeepLapsed _ -> "keep_lapsed";
       case ShardStep.CopyLease _ -> "copy_lease";
@@ -69,6 +73,12 @@ final class ShardText {
       case ShardStep.Hold hold -> TextRecords.range(hold.range()) + " revision=" + hold.revision();
       case ShardStep.Discard discard -> TextRecords.range(discard.range());
       case ShardStep.AdoptDirectory(var entries) -> "entries=" + entries.size();
+      case ShardStep.AmendDirectory(_, var removed, var added) ->
+          "removed=" + removed.size() + " added=" + added.size();
+      case ShardStep.Append(long attempt, _, int offset, var part) ->
+          "attempt=" + attempt + " offset=" + offset + " bytes=" + part.size();
+      case ShardStep.Renumber(long id, long attempt) -> "shard=" + id + " attempt=" + attempt;
+      case ShardStep.Cancel(long id, long attempt) -> "shard=" + id + " attempt=" + attempt;
       case ShardStep.Lend(long shard, var leases) -> "shard=" + shard + " leases=" + leases.size();
       case ShardStep.KeepLapsed _ -> "";
       case ShardStep.CopyLease(var lease) -> "lease=" + HexFormat.of().toHexDigits(lease.id());

@@ -36,6 +36,7 @@ final class ShardCommands {
         .addSubcommand(new Split(cli))
         .addSubcommand(new Merge(cli))
         .addSubcommand(new Move(cli))
+        .addSubcommand(new Cancel(cli))
         .addSubcommand(new BalanceCommand(cli))
         .addSubcommand(new KeepTogetherCommand(cli));
   }
@@ -251,6 +252,26 @@ final class ShardCommands {
           cli,
           call(cli, "POST", PATH + "/" + shard + "/move", body),
           "Shard " + shard + " moves from " + from + " to " + (to == null ? "another node" : to));
+    }
+  }
+
+  @Command(
+      name = "cancel",
+      description = "Cancels the split or merge of a shard, or the move of one of its replicas.")
+  static final class Cancel implements Runnable {
+    private final KvCli cli;
+
+    @Parameters(paramLabel = "SHARD", description = "number of the shard, as in kvcli shard list")
+    private long shard;
+
+    Cancel(KvCli cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode answer = call(cli, "POST", PATH + "/" + shard + "/cancel", NOTHING);
+      print(cli, answer, "The move of shard " + shard + " is cancelled");
     }
   }
 }

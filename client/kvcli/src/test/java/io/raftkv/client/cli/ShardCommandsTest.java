@@ -102,11 +102,13 @@ final class ShardCommandsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "split --halve 0 | /0/split", "merge 4 --into 5 | /4?into=5",
-            "move 4 --from a --to b | /4/move {\"from\":\"a\",\"to\":\"b\"}",
+        "split --halve 0 | /0/split",
+        "merge 4 --into 5 | /4?into=5",
+        "cancel 4 | /4/cancel",
+        "move 4 --from a --to b | /4/move {\"from\":\"a\",\"to\":\"b\"}",
         "keep-together a --quota 2MiB | \"a\",\"quota_bytes\":2097152,\"own_shard\":false}",
-            "keep-together a --remove | /together/remove {\"prefix\":\"a\"}",
-            "balance --drain n1 | /balance {\"drain\":\"n1\"}"
+        "keep-together a --remove | /together/remove {\"prefix\":\"a\"}",
+        "balance --drain n1 | /balance {\"drain\":\"n1\"}"
       })
   void sendsWhatWasAskedFor(String line, String end) throws IOException {
     try (CannedServer server = CannedServer.http("127.0.0.1", "{\"id\":4}")) {
