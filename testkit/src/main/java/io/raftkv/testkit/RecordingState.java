@@ -45,6 +45,11 @@ public final class RecordingState implements ReplicatedState {
   }
 
   @Override
+  public void trimHistory() {
+    state.trimHistory();
+  }
+
+  @Override
   public StateLoader loader() {
     return state.loader();
   }

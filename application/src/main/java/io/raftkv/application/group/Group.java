@@ -118,6 +118,10 @@ public final class Group {
   /** Sets how much memory the group may use from now on. */
   public void limit(Retention retention, long quotaBytes) {
     stateMachine.retain(retention);
+    long bytes = Math.max(stateMachine.keySpace().historyBytes(), stateMachine.history().bytes());
+    if (bytes > retention.bytes()) {
+      state.trimHistory(); // a group without writes would otherwise keep its earlier share
+    }
     store.limit(quotaBytes);
   }
 

@@ -26,6 +26,9 @@ public interface ReplicatedState {
    */
   StateImage image();
 
+  /** Drops the history that exceeds its limits. Any thread may call this. */
+  void trimHistory();
+
   /** Returns an empty state, to be loaded separately and then installed. */
   StateLoader loader();
 
@@ -48,6 +51,11 @@ public interface ReplicatedState {
       @Override
       public synchronized StateImage image() {
         return machine.image();
+      }
+
+      @Override
+      public synchronized void trimHistory() {
+        machine.trimHistory();
       }
 
       @Override

@@ -125,7 +125,7 @@ final class GroupFactory implements AutoCloseable {
     WatchMeters meters = new WatchMeters(registry);
     Group group =
         new Group(
-            options(configuration.value(WalSettings.BATCH_BYTES)),
+            options(retention(), configuration.value(WalSettings.BATCH_BYTES)),
             configuration.value(Settings.RAFT_ENABLED) ? _ -> raft() : this::standalone,
             cache,
             clock,
@@ -140,10 +140,13 @@ final class GroupFactory implements AutoCloseable {
    * Creates the group of a shard, which shares the memory of the first one.
    *
    * @param founders the first members if this node creates the group with them; else empty
+   * @param shards the number of shards on this node, which all replay their logs at a start
    */
-  Group create(long shard, Map<String, String> founders) {
+  Group create(long shard, Map<String, String> founders, int shards) {
+    Retention whole = retention();
+    long parts = 1L + shards;
     return new Group(
-        options(Math.min(configuration.value(WalSettings.BATCH_BYTES), SHARD_BATCH_BYTES)),
+        options(new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts), Math.min(configuration.value(WalSettings.BATCH_BYTES), SHARD_BATCH_BYTES)),
         _ -> raft(shard, founders),
         new NoPointReadCache(),
         clock,
@@ -216,9 +219,9 @@ final class GroupFactory implements AutoCloseable {
     return heap.quotaBytes(configuration);
   }
 
-  private GroupOptions options(long batchBytes) {
+  private GroupOptions options(Retention retention, long batchBytes) {
     return new GroupOptions(
-        retention(),
+        retention,
         new CommitOptions(
             configuration.value(WalSettings.BATCH_ENABLED),
             Math.toIntExact(configuration.value(WalSettings.BATCH_SIZE)),

@@ -185,7 +185,8 @@ final class ShardHost implements ShardGroups {
 
   private void resume() {
     try {
-      factory.folders().recover().forEach(id -> host(id).resume());
+      // All are known before the first one opens, so that each gets its part of the history.
+      factory.folders().recover().stream().map(this::host).toList().forEach(HostedShard::resume);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -200,7 +201,7 @@ final class ShardHost implements ShardGroups {
                 id,
                 nodeId,
                 factory.folders(),
-                founders -> factory.create(id, founders),
+                founders -> factory.create(id, founders, shards.size()),
                 factory.dismissalFrom(id)::isConfirmedBy,
                 slow,
                 System::nanoTime));

@@ -217,6 +217,11 @@ final class RatisHolesTest {
     }
 
     @Override
+    public void trimHistory() {
+      state.trimHistory();
+    }
+
+    @Override
     public StateLoader loader() {
       return state.loader();
     }

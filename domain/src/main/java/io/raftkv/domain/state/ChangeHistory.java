@@ -1,7 +1,9 @@
 package io.raftkv.domain.state;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +25,10 @@ public final class ChangeHistory {
   private volatile long floor;
   private long newest;
   private long count; // of the kept revisions
-  private long bytes;
+  private volatile long bytes;
+
+  /** The bytes of values that have left the store without a change, by the revision that has them. */
+  private final Map<Long, Long> movedBytes = new HashMap<>();
 
   /**
    * The kept revisions. Readers see either all of a leap or nothing of it.
@@ -55,6 +60,7 @@ public final class ChangeHistory {
     floor = revision; // first, so that a reader that misses a revision sees the floor
     newest = revision;
     bytes = 0;
+    movedBytes.clear();
     count = 0;
     all = new Kept(List.of(), revision, new Window(revision >>> CHUNK_BITS, List.of()));
   }
@@ -124,13 +130,36 @@ public final class ChangeHistory {
           "revision " + changes.revision() + " cannot follow " + newest);
     }
     newest = changes.revision();
-    bytes += changes.approximateBytes();
+    bytes = bytes + changes.approximateBytes();
     count++;
     AtomicReferenceArray<@Nullable Changes> chunk = all.window().of(newest);
     if (chunk == null) {
       chunk = grow();
     }
     chunk.set(slot(newest), changes);
+    trim();
+  }
+
+  /** Returns the approximate memory of the changes, in bytes. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /**
+   * Counts a value whose key has moved to another group. No later change counts it, but the change
+   * that wrote it still holds it. Apply thread only.
+   */
+  void countMoved(VersionedValue version) {
+    if (at(version.modRevision()) != null) {
+      long size = version.value().size();
+      movedBytes.merge(version.modRevision(), size, Long::sum);
+      bytes = bytes + size;
+      trim();
+    }
+  }
+
+  /** Drops the changes that exceed the limits. Apply thread only. */
+  void trim() {
     Retention retention = limits.get();
     while (floor + 1 < newest && (count > retention.revisions() || bytes > retention.bytes())) {
       dropOldest();
@@ -171,7 +200,8 @@ public final class ChangeHistory {
     Changes dropped = chunk == null ? null : chunk.get(slot(oldest));
     floor = oldest; // first, so that a reader that misses the changes sees the floor
     if (chunk != null && dropped != null) {
-      bytes -= dropped.approximateBytes();
+      Long moved = movedBytes.isEmpty() ? null : movedBytes.remove(oldest);
+      bytes = bytes - dropped.approximateBytes() - (moved == null ? 0 : moved);
       count--;
       chunk.set(slot(oldest), null);
     }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeySpace {
   /**
-   * The number of old versions to drop for each newly superseded one. It is above one, so that
-   * history shrinks whenever it exceeds its limits.
+   * The number of old versions to drop for each newly superseded one, and of bytes for each byte.
+   * It is above one, so that history shrinks whenever it exceeds its limits.
    */
   private static final int DROPPED_PER_SUPERSEDED = 4;
 
@@ -33,9 +33,13 @@ public final class KeySpace {
   private final ArrayDeque<Superseded> history = new ArrayDeque<>();
   private final Supplier<Retention> limits;
   private final Set<StateImage> images = ConcurrentHashMap.newKeySet();
+  private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
   private long historyBytes;
   private volatile long publishedHistoryBytes;
   private int supersededSinceCompaction;
+  private long bytesSinceCompaction;
+  private long largestEntryBytes; // the most that one entry has superseded while over the limit
+  private long lastAddedRevision;
   private int longestKeyBytes; // of all keys so far; apply thread only
   private long compactedTo; // by a command; apply thread only
   private volatile long floor;
@@ -122,6 +126,9 @@ public final class KeySpace {
 
   /** Adds a new version of the key. Apply thread only. */
   void add(Key key, VersionedValue versioned) {
+    // Only a command with several changes can write a key twice, so others save the search.
+    VersionedValue replaced = versioned.modRevision() == lastAddedRevision ? newest.get(key) : null;
+    lastAddedRevision = versioned.modRevision();
     newest.put(key, versioned);
     longestKeyBytes = Math.max(longestKeyBytes, key.size());
     VersionedValue previous = versioned.previous();
@@ -130,9 +137,42 @@ public final class KeySpace {
       if (previous != null && !previous.isTombstone()) {
         bytes += previous.value().size();
       }
+      if (replaced != null && replaced != previous && !replaced.isTombstone()) {
+        bytes += replaced.value().size(); // no reader sees this version, but the history holds it
+      }
       history.add(new Superseded(versioned.isTombstone() ? key : null, versioned, bytes));
       historyBytes += bytes;
+      bytesSinceCompaction += bytes;
       supersededSinceCompaction++;
+    }
+  }
+
+  /**
+   * Keeps the versions of a published revision and all later ones, until the pin is closed or they
+   * take too much memory. Any thread may call this.
+   */
+  public Pin pin(long revision) {
+    Pin pin = new Pin(revision);
+    pins.add(pin);
+    return pin;
+  }
+
+  /** The versions that a write under way needs for its answer. Thread-safe. */
+  public final class Pin implements AutoCloseable {
+    private final long from;
+
+    private Pin(long from) {
+      this.from = from;
+    }
+
+    /** Returns whether the keys are complete at the revision. Ask after the read. */
+    public boolean covers(KeySpace keys, long revision) {
+      return keys == KeySpace.this && from <= revision && holds(revision);
+    }
+
+    @Override
+    public void close() {
+      pins.remove(this);
     }
   }
 
@@ -172,35 +212,65 @@ public final class KeySpace {
   }
 
   /**
-   * Drops history that exceeds the {@link Retention}, a few versions for each that was superseded
-   * since the last call, so that no call takes long. Beyond {@link Retention#imageBytes}, history
-   * is dropped even if images need it. Apply thread only, after the revision has been published.
+   * Drops history that exceeds the {@link Retention}. A call drops a few times the versions and the
+   * bytes that were superseded since the last call. So history never grows beyond its limit, and no
+   * call takes long. Apply thread only, after the revision has been published.
    */
   void compact(long publishedRevision) {
-    int versionsAtMost = DROPPED_PER_SUPERSEDED * (1 + supersededSinceCompaction);
+    int versions = DROPPED_PER_SUPERSEDED * (1 + supersededSinceCompaction);
+    long bytesLeft = historyBytes - DROPPED_PER_SUPERSEDED * bytesSinceCompaction;
+    largestEntryBytes = Math.max(largestEntryBytes, bytesSinceCompaction);
     supersededSinceCompaction = 0;
-    publishedHistoryBytes = historyBytes;
+    bytesSinceCompaction = 0;
+    compact(publishedRevision, versions, bytesLeft);
+  }
+
+  /** Drops all history that exceeds the {@link Retention}. Apply thread only. */
+  void trim(long publishedRevision) {
+    compact(publishedRevision, 0, 0);
+  }
+
+  /** Drops history beyond the limits, until both that many versions are gone and that much is left. */
+  private void compact(long publishedRevision, int versions, long bytesLeft) {
     Retention retention = limits.get();
-    if (historyBytes > retention.imageBytes()) {
-      images.clear(); // holds() tells the images
-    }
-    long keptFrom = publishedRevision;
-    for (StateImage image : images) {
-      keptFrom = Math.min(keptFrom, image.view().revision());
-    }
-    for (int i = 0; i < versionsAtMost; i++) {
+    long keptFrom = keptFrom(publishedRevision, retention);
+    long target = Math.min(bytesLeft, retention.imageBytes());
+    for (int i = 0; i < versions || historyBytes > target; i++) {
       Superseded oldest = history.peek();
       if (oldest == null
           || oldest.sinceRevision() > keptFrom
           || (oldest.sinceRevision()
                   > Math.max(compactedTo, publishedRevision - retention.revisions())
               && historyBytes <= retention.bytes())) {
-        return;
+        break;
       }
       history.remove();
       historyBytes -= oldest.bytes();
       drop(oldest);
     }
+    if (historyBytes <= retention.bytes()) {
+      largestEntryBytes = 0;
+    }
+    publishedHistoryBytes = historyBytes;
+  }
+
+  /** Returns the oldest revision that images and pins need. They end if they take too much. */
+  private long keptFrom(long publishedRevision, Retention retention) {
+    if (historyBytes > retention.imageBytes()) {
+      images.clear(); // holds() tells the images
+    }
+    // A deletion of any size can return its values: they took the same memory before it.
+    if (historyBytes - largestEntryBytes > retention.imageBytes()) {
+      pins.clear();
+    }
+    long keptFrom = publishedRevision;
+    for (StateImage image : images) {
+      keptFrom = Math.min(keptFrom, image.view().revision());
+    }
+    for (Pin pin : pins) {
+      keptFrom = Math.min(keptFrom, pin.from);
+    }
+    return keptFrom;
   }
 
   private void drop(Superseded superseded) {

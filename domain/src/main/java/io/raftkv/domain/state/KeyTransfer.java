@@ -17,13 +17,15 @@ final class KeyTransfer {
   static final long LAPSED_MILLIS = 1;
 
   private final KeySpace keySpace;
+  private final ChangeHistory history;
   private final LivingKeys living;
   private final Territory territory;
   private final ChangeListener listener;
 
-  KeyTransfer(KeySpace keySpace, LivingKeys living, Territory territory, ChangeListener listener) {
+  KeyTransfer(KeySpace keySpace, ChangeHistory history, LivingKeys living, Territory territory, ChangeListener listener) {
     this.territory = territory;
     this.keySpace = keySpace;
+    this.history = history;
     this.living = living;
     this.listener = listener;
   }
@@ -99,6 +101,7 @@ final class KeyTransfer {
     @Nullable VersionedValue current = keySpace.newest(key);
     if (current != null && !current.isTombstone()) {
       living.remove(key, current);
+      history.countMoved(current);
       boolean isSeen = current.modRevision() < revision; // by those who read the past
       replace(key, VersionedValue.tombstone(revision, isSeen ? current : null));
     }

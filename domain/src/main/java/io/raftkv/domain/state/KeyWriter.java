@@ -39,10 +39,10 @@ final class KeyWriter {
     this.territory = territory;
     this.keySpace = new KeySpace(retention);
     this.living = new LivingKeys(hash, new DeadlineIndex(), new LeaseTable(), 0, 0);
-    this.transfer = new KeyTransfer(keySpace, living, territory, listener);
     this.hash = hash;
     this.listener = listener;
     this.history = new ChangeHistory(retention, 0);
+    this.transfer = new KeyTransfer(keySpace, history, living, territory, listener);
     this.counter = new KeyCounter(keySpace, history);
   }
 
@@ -52,10 +52,10 @@ final class KeyWriter {
     this.keySpace = loaded.keySpace;
     this.living =
         new LivingKeys(loaded.hash, loaded.deadlines, loaded.leases, at.keys(), loaded.bytes());
-    this.transfer = new KeyTransfer(keySpace, living, territory, listener);
     this.hash = loaded.hash;
     this.listener = listener;
     this.history = new ChangeHistory(retention, at.revision());
+    this.transfer = new KeyTransfer(keySpace, history, living, territory, listener);
     this.counter = new KeyCounter(keySpace, history);
     keySpace.publishCounts(at.revision());
     this.revision = at.revision();

@@ -210,6 +210,11 @@ final class WriteAheadLogTest {
     }
 
     @Override
+    public void trimHistory() {
+      state.trimHistory();
+    }
+
+    @Override
     public StateLoader loader() {
       return state.loader();
     }
