@@ -1,22 +1,31 @@
 package io.raftkv.adapters.grpc;
 
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.application.api.AnswerBudget;
+import io.raftkv.application.api.AnswerSizes;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadFailure;
+import io.raftkv.application.api.ReadReply;
+import io.raftkv.application.api.Reservation;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The response to one call. For one thread at a time. A client that has gone causes no error. */
 final class Answer<R> {
   private final ServerCallStreamObserver<R> client;
+
+  private final Reservation reservation = CallMemory.RESERVATION.get();
 
   private Answer(StreamObserver<R> client) {
     this.client = (ServerCallStreamObserver<R>) client;
@@ -34,6 +43,23 @@ final class Answer<R> {
     await(reply, ended -> send(response.apply(ended)));
   }
 
+  /** Reads a key, and sends the response once there is memory for it. */
+  void read(Supplier<CompletableFuture<ReadReply>> read, Function<ReadReply, R> response) {
+    respondGranted(reservation.read(read, AnswerSizes::of), response);
+  }
+
+  /** Returns the memory for the response. */
+  Reservation reservation() {
+    return reservation;
+  }
+
+  /** Sends the response to a read or write that went through the {@link #reservation}. */
+  <T> void respondGranted(CompletableFuture<Optional<T>> reply, Function<T, R> response) {
+    respond(
+        reply,
+        granted -> response.apply(granted.orElseThrow(() -> new CallFault(Problems.noMemoryForAnswer()))));
+  }
+
   /** Waits for the reply, and makes the response on another thread because that may take long. */
   <T> void respondOn(Executor executor, CompletableFuture<T> reply, Function<T, R> response) {
     var _ =
@@ -47,9 +73,12 @@ final class Answer<R> {
       Executor executor,
       PageQuery query,
       Function<PageReply.Page, R> response) {
-    await(
-        CompletableFuture.runAsync(() -> {}, executor).thenCompose(_ -> store.scan(query)),
-        reply -> send(response.apply(found(reply))));
+    boolean withValues = query.valueBytes() < Long.MAX_VALUE;
+    respondGranted(
+        reservation.read(
+            () -> CompletableFuture.runAsync(() -> {}, executor).thenCompose(_ -> store.scan(query)),
+            reply -> reply instanceof PageReply.Page page ? AnswerBudget.bytesOf(page.entries(), withValues) : 0),
+        reply -> response.apply(found(reply)));
   }
 
   private static PageReply.Page found(PageReply reply) {
@@ -64,8 +93,7 @@ final class Answer<R> {
     try {
       start.run();
     } catch (CallFault fault) {
-      client.onError(
-          Statuses.of(fault.problem()).asRuntimeException(Statuses.trailers(fault.problem())));
+      client.onError(error(fault.problem()));
     }
   }
 
@@ -97,7 +125,11 @@ final class Answer<R> {
   }
 
   private void fail(Problem problem) {
-    client.onError(Statuses.of(problem).asRuntimeException(Statuses.trailers(problem)));
+    client.onError(error(problem));
+  }
+
+  static StatusRuntimeException error(Problem problem) {
+    return Statuses.of(problem).asRuntimeException(Statuses.trailers(problem));
   }
 
   private void failInternally(Throwable fault) {

@@ -4,6 +4,7 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.raftkv.application.edge.ConnectionLimit;
+import java.util.Set;
 
 /**
  * Refuses connections beyond a limit, because gRPC has no such limit. The gate comes before Netty's
@@ -11,8 +12,11 @@ import io.raftkv.application.edge.ConnectionLimit;
  */
 final class ConnectionGate extends ChannelInboundHandlerAdapter {
   private final ConnectionLimit limit;
+  private final Set<Channel> open;
 
-  ConnectionGate(ConnectionLimit limit) {
+  /** Creates a gate that keeps the set of open connections up to date. */
+  ConnectionGate(ConnectionLimit limit, Set<Channel> open) {
+    this.open = open;
     this.limit = limit;
   }
 
@@ -25,6 +29,8 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
       return;
     }
     var _ = connection.closeFuture().addListener(_ -> place.leave());
+    open.add(connection);
+    var _ = connection.closeFuture().addListener(_ -> open.remove(connection));
     connection.pipeline().addLast(new FirstBytes(place));
     context.fireChannelRead(accepted);
   }

@@ -90,8 +90,10 @@ public final class GrpcEndpoint {
     HealthStatusManager health = new HealthStatusManager();
     LastingStreams streams = new LastingStreams();
     RoutingTable routes = new RoutingTable(useCases.cluster(), useCases.shards());
+    InetSocketAddress address = address(options);
+    ServerSockets sockets = new ServerSockets("raftkv-grpc", options.maxConnections());
     NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(address(options))
+        NettyServerBuilder.forAddress(address)
             .directExecutor() // no call blocks
             .maxInboundMessageSize(options.maxRequestBytes() + FRAME_BYTES)
             .maxInboundMetadataSize(METADATA_BYTES_MAX)
@@ -101,6 +103,7 @@ public final class GrpcEndpoint {
             .keepAliveTimeout(KEEPALIVE_ANSWER.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveTime(PINGS_LEAST_APART.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
+            .intercept(new CallMemory(useCases.answers(), sockets, Answer::error))
             .intercept(routes)
             .intercept(streams)
             .intercept(new CallGate(useCases.entrance()))
@@ -123,7 +126,6 @@ public final class GrpcEndpoint {
     if (options.tls() != null) {
       builder.sslContext(new RenewedSslContext(options.tls()));
     }
-    ServerSockets sockets = new ServerSockets("raftkv-grpc", options.maxConnections());
     sockets.addTo(builder);
     GrpcEndpoint endpoint =
         new GrpcEndpoint(builder.build(), sockets, useCases, health, streams, routes);

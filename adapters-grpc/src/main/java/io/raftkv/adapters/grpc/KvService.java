@@ -1,10 +1,12 @@
 package io.raftkv.adapters.grpc;
 
 import io.grpc.stub.StreamObserver;
+import io.raftkv.application.api.AnswerSizes;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
+import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
@@ -14,6 +16,7 @@ import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.protocol.v1.CompactRequest;
@@ -80,8 +83,8 @@ final class KvService extends KVGrpc.KVImplBase {
           Key key = messages.key(request.getKey());
           ReadConsistency consistency = KvMessages.consistency(request.getConsistency());
           long revision = KvMessages.revision(request.getRevision());
-          answer.respond(
-              revision == 0 ? store.get(key, consistency) : store.getAt(key, revision, consistency),
+          answer.read(
+              () -> revision == 0 ? store.get(key, consistency) : store.getAt(key, revision, consistency),
               reply -> getResponse(key, reply));
         });
   }
@@ -189,13 +192,17 @@ final class KvService extends KVGrpc.KVImplBase {
   public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> client) {
     Answer.handle(
         client,
-        answer ->
-            answer.respond(
-                store()
-                    .deleteRange(
-                        RangeDeletionMessages.deletion(request, messages),
-                        KvMessages.id(request.getRequestId())),
-                reply -> RangeDeletionMessages.response(reply, messages)));
+        answer -> {
+          KeyValueStore store = store();
+          RangeDeletion deletion = RangeDeletionMessages.deletion(request, messages);
+          RequestId id = KvMessages.id(request.getRequestId());
+          answer.respondGranted(
+              answer.reservation().write(
+                  request.getPrevious() ? Long.MAX_VALUE : 0,
+                  () -> store.deleteRange(deletion, id),
+                  AnswerSizes::of),
+              reply -> RangeDeletionMessages.response(reply, messages));
+        });
   }
 
   @Override
@@ -223,8 +230,12 @@ final class KvService extends KVGrpc.KVImplBase {
           KeyValueStore store = store();
           Fields.checkValues(TxnMessages.valueBytes(request), maxValueBytes);
           Transaction transaction = txnMessages.transaction(request);
-          answer.respond(
-              store.txn(transaction, KvMessages.id(request.getRequestId())),
+          RequestId id = KvMessages.id(request.getRequestId());
+          answer.respondGranted(
+              answer.reservation().write(
+                  transaction.readKeysAtMost(),
+                  () -> store.txn(transaction, id),
+                  reply -> AnswerSizes.of(transaction, reply)),
               reply -> txnMessages.response(transaction, reply));
         });
   }
@@ -237,8 +248,9 @@ final class KvService extends KVGrpc.KVImplBase {
           KeyValueStore store = store();
           Fields.checkValues(OrderedTxnMessages.valueBytes(request.getTxn()), maxValueBytes);
           OrderedTransaction transaction = orderedMessages.transaction(request.getTxn());
-          answer.respond(
-              store.txn(transaction, KvMessages.id(request.getRequestId())),
+          RequestId id = KvMessages.id(request.getRequestId());
+          answer.respondGranted(
+              answer.reservation().run(transaction, () -> store.txn(transaction, id), AnswerSizes::of),
               reply -> orderedMessages.response(transaction, reply));
         });
   }

@@ -54,8 +54,10 @@ import io.raftkv.protocol.kvstore.TransferLeadershipResponse;
 import io.raftkv.protocol.kvstore.WatchEvent;
 import io.raftkv.protocol.kvstore.WatchRequest;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The service {@code kvstore.KVStore}, for clients of the first RaftKV. Thread-safe. */
@@ -113,8 +115,8 @@ final class KvStoreService extends KVStoreGrpc.KVStoreImplBase {
     Answer.handle(
         client,
         answer ->
-            answer.respond(
-                store().get(key(request.getKey()), consistency),
+            answer.read(
+                reading(request.getKey(), consistency),
                 reply -> {
                   GetResponse.Builder response = GetResponse.newBuilder();
                   VersionedValue found = found(reply);
@@ -168,9 +170,15 @@ final class KvStoreService extends KVStoreGrpc.KVStoreImplBase {
     Answer.handle(
         client,
         answer ->
-            answer.respond(
-                store().get(key(key), ReadConsistency.LINEARIZABLE),
-                reply -> response.apply(found(reply))));
+            answer.read(
+                reading(key, ReadConsistency.LINEARIZABLE), reply -> response.apply(found(reply))));
+  }
+
+  /** Returns a read that any thread may run. Only the call's own thread knows the caller. */
+  private Supplier<CompletableFuture<ReadReply>> reading(String text, ReadConsistency consistency) {
+    KeyValueStore store = store();
+    Key key = key(text);
+    return () -> store.get(key, consistency);
   }
 
   @Override

@@ -1,6 +1,10 @@
 package io.raftkv.adapters.grpc;
 
+import io.grpc.Attributes;
+import io.grpc.Grpc;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -11,6 +15,9 @@ import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.raftkv.application.edge.ConnectionLimit;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,6 +32,7 @@ public final class ServerSockets {
   private static final long CLOSE_MILLIS = 1_000;
 
   private final ConnectionLimit limit;
+  private final Set<Channel> open = ConcurrentHashMap.newKeySet();
   private final EventLoopGroup accepting;
   private final EventLoopGroup serving;
 
@@ -55,8 +63,22 @@ public final class ServerSockets {
 
   private ServerChannel listening() {
     ServerChannel channel = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    channel.pipeline().addLast(new ConnectionGate(limit));
+    channel.pipeline().addLast(new ConnectionGate(limit, open));
     return channel;
+  }
+
+  /** Closes the connection of a call at once, and drops what was not sent. */
+  void disconnect(Attributes call) {
+    for (Channel connection : open) {
+      if (Objects.equals(connection.remoteAddress(), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
+          && Objects.equals(connection.localAddress(), call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))) {
+        // The handlers would wait for the responses under way, so the request goes past them.
+        ChannelHandlerContext first = connection.pipeline().firstContext();
+        if (first != null) {
+          var _ = first.close();
+        }
+      }
+    }
   }
 
   /** Returns the limit of connections, which also counts the open ones. */

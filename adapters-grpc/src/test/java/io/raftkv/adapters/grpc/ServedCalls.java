@@ -44,6 +44,7 @@ final class ServedCalls implements AutoCloseable {
   final ScriptedCluster cluster = new ScriptedCluster();
   final Queue<String> observed = new ConcurrentLinkedQueue<>();
   final ScriptedShards shards = new ScriptedShards();
+  final AnswerBudget answers = new AnswerBudget(16 << 20, 16 << 20);
   final LiveStore live;
   final ScriptedLog log;
   final GrpcEndpoint endpoint;
@@ -87,7 +88,8 @@ final class ServedCalls implements AutoCloseable {
                 cluster,
                 shards,
                 new Deadlines(clock),
-                SlowRequests.NONE),
+                SlowRequests.NONE,
+answers),
             (method, code, nanos) -> observed.add(method + " " + code),
             Runnable::run);
     channel = NettyChannelBuilder.forAddress(endpoint.address()).usePlaintext().build();

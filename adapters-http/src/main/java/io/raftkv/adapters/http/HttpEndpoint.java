@@ -39,6 +39,7 @@ public final class HttpEndpoint {
         new Dispatcher(
             AllRoutes.of(options, useCases, metrics::scrape),
             useCases.entrance(),
+            useCases.answers(),
             options,
             ids,
             log::ended,

@@ -11,6 +11,7 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.socket.HttpListener;
 import io.raftkv.adapters.http.socket.UnparsedRequests;
 import io.raftkv.application.api.AccessControl;
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.AuthReply;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Credentials;
@@ -65,6 +66,7 @@ public final class HttpProbe implements AutoCloseable {
         new Dispatcher(
             new Routes().add(route),
             new Entrance(new UnusedAccess(), RateLimiter.NONE),
+ new AnswerBudget(1 << 20, 1 << 20),
             options,
             ids,
             call -> {},

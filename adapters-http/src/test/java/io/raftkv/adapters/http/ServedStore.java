@@ -33,6 +33,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -61,6 +62,13 @@ public final class ServedStore implements AutoCloseable {
   public final ScriptedCluster cluster = new ScriptedCluster();
   public final ScriptedShards shards = new ScriptedShards();
   public final ScriptedBackups backups = new ScriptedBackups();
+  public final AnswerBudget answers =
+      new AnswerBudget(
+          8 << 20,
+          8 << 20,
+          Duration.ofMillis(200),
+          System::nanoTime,
+          CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS));
   public final HttpOptions options;
   public final HttpEndpoint endpoint;
   public final Queue<String> observed = new ConcurrentLinkedQueue<>();
@@ -184,7 +192,8 @@ public final class ServedStore implements AutoCloseable {
             cluster,
             shards,
             new Deadlines(clock),
-            SlowRequests.NONE);
+            SlowRequests.NONE,
+answers);
     endpoint =
         HttpEndpoint.start(
             options,

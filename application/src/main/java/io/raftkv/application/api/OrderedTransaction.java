@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * @param then the operations if all conditions hold
  * @param otherwise the operations if a condition fails
  * @param readBytes the greatest size of all keys and values to return, in bytes; a single value may
- *     be larger. A transaction within another one has no limit of its own
+ *     be larger. Ranges with a limit end early to stay below it. A transaction that would read more
+ *     is refused before it writes. A transaction within another one has no limit of its own
  */
 public record OrderedTransaction(
     List<Condition> conditions, List<Operation> then, List<Operation> otherwise, long readBytes) {
@@ -94,6 +95,29 @@ public record OrderedTransaction(
                   case Operation.Read read -> Stream.of(KeyNeed.toRead(read.range()));
                   case Operation.Write _ -> Stream.empty();
                 });
+  }
+
+  /** Returns the most keys that the reads can return, whichever operations run. */
+  public long readKeysAtMost() {
+    return Math.max(readKeysAtMost(then), readKeysAtMost(otherwise));
+  }
+
+  private static long readKeysAtMost(List<Operation> operations) {
+    long keys = 0;
+    for (Operation operation : operations) {
+      keys +=
+          switch (operation) {
+            case Operation.Nested(OrderedTransaction inner) -> inner.readKeysAtMost();
+            case Operation.Read read -> read.range().soleKey() == null ? read.limit() : 1;
+            case Operation.Write _ -> 0;
+          };
+    }
+    return keys;
+  }
+
+  /** Returns the same transaction with a limit for its reads that is at most this one. */
+  public OrderedTransaction readingAtMost(long bytes) {
+    return new OrderedTransaction(conditions, then, otherwise, Math.min(readBytes, bytes));
   }
 
   private Stream<Operation> operations() {

@@ -71,6 +71,15 @@ public record Transaction(
         .map(read -> KeyNeed.toRead(KeyRange.of(read.key())));
   }
 
+  /** Returns the most keys that the reads can return, whichever operations run. */
+  public long readKeysAtMost() {
+    return Math.max(readCount(then), readCount(otherwise));
+  }
+
+  private static long readCount(List<Operation> operations) {
+    return operations.stream().filter(Operation.Read.class::isInstance).count();
+  }
+
   /** Returns the operations that run, depending on whether the comparisons held. */
   public List<Operation> chosen(boolean succeeded) {
     return succeeded ? then : otherwise;

@@ -1,6 +1,7 @@
 package io.raftkv.application.edge;
 
 import io.raftkv.application.api.Accounts;
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
@@ -20,6 +21,7 @@ import io.raftkv.application.api.Snapshots;
  * @param roles manages named roles, as {@code accounts} manages users
  * @param deadlines converts times to live, by the node's clock
  * @param slow selects the slow requests that the log warns about
+ * @param answers the memory for the answers under way in all APIs
  */
 public record UseCases(
     Entrance entrance,
@@ -32,4 +34,5 @@ public record UseCases(
     Cluster cluster,
     Shards shards,
     Deadlines deadlines,
-    SlowRequests slow) {}
+    SlowRequests slow,
+    AnswerBudget answers) {}

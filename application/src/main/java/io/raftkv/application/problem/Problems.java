@@ -230,6 +230,15 @@ public final class Problems {
     return unread(unread.revision(), unread.reason());
   }
 
+  /** Returns the problem of a request whose answer found no room in the node's budget. */
+  public static Problem noMemoryForAnswer() {
+    return new Problem(
+        Kind.UNAVAILABLE,
+        "overloaded",
+        "other responses take all the memory for responses; nothing was changed; retry later, or"
+            + " ask for less");
+  }
+
   private static Problem unread(long revision, String reason) {
     return new Problem(
         Kind.OUTCOME_UNKNOWN,
@@ -302,7 +311,8 @@ public final class Problems {
           new Problem(
               Kind.TOO_LARGE,
               "too_many_keys",
-              "the request concerns more keys than one step may; use smaller ranges");
+              "the request concerns more keys than one step may, or reads more than a response may"
+                  + " hold; use smaller ranges or fewer keys");
       case Outcome.Written _,
           Outcome.ShardStepDone _,
           Outcome.ShardStepRefused _,

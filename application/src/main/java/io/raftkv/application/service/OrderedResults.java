@@ -1,5 +1,6 @@
 package io.raftkv.application.service;
 
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTransaction.Operation;
 import io.raftkv.application.api.OrderedTxnReply;
@@ -7,9 +8,11 @@ import io.raftkv.application.api.OrderedTxnReply.Chosen;
 import io.raftkv.application.api.OrderedTxnReply.Result;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.domain.command.Branches.Write;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.VersionedValue;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -35,7 +39,8 @@ final class OrderedResults {
 
   private final @Nullable KeySpace keySpace; // null if the transaction has no reads
   private final int visitsAtMost;
-  private final long bytesAtMost;
+  private final Limits limits;
+  private final boolean isPreview; // the keys do not have the writes yet
   private final Outcome.OrderedTxnApplied applied;
   private final Iterator<Boolean> path;
   private final Iterator<Long> effects;
@@ -49,17 +54,40 @@ final class OrderedResults {
 
   private record Changed(@Nullable VersionedValue now) {}
 
+  /**
+   * The limits of the reads.
+   *
+   * @param bytes the most bytes of all reads
+   * @param pageBytes the size at which a range with a limit ends
+   * @param pageKeys the number of keys at which a range with a limit ends
+   */
+  private record Limits(long bytes, long pageBytes, long pageKeys) {
+    static Limits whole(long bytes) {
+      return new Limits(bytes, Long.MAX_VALUE, Long.MAX_VALUE);
+    }
+
+    /** Returns limits that give each read an equal part. */
+    static Limits divided(OrderedTransaction transaction, long growthBytes) {
+      long reads = Math.max(1, transaction.reads().count());
+      long bytes = transaction.readBytes();
+      return new Limits(
+          Math.max(bytes, bytes + growthBytes), bytes / reads, AnswerBudget.KEYS_MAX / reads);
+    }
+  }
+
   private OrderedResults(
       @Nullable KeySpace keySpace,
       Outcome.OrderedTxnApplied applied,
       int visitsAtMost,
-      long bytesAtMost) {
+      Limits limits,
+      boolean isPreview) {
     this.keySpace = keySpace;
     this.visitsAtMost = visitsAtMost;
-    this.bytesAtMost = bytesAtMost;
+    this.limits = limits;
+    this.isPreview = isPreview;
     this.applied = applied;
     this.path = applied.path().iterator();
-    this.effects = applied.effects().iterator();
+    this.effects = isPreview ? Stream.generate(() -> 0L).iterator() : applied.effects().iterator();
   }
 
   /** Collects the results as soon as this node can read them. */
@@ -68,12 +96,45 @@ final class OrderedResults {
       TxnReads reads,
       OrderedTransaction transaction,
       Outcome.OrderedTxnApplied applied) {
-    return hasReads(transaction)
-        ? store
-            .whenReadable(ReadConsistency.LINEARIZABLE) // a follower may lag behind
-            .thenCompose(
-                reached -> collect(most -> of(transaction, applied, reads.keySpace(reached), most)))
-        : CompletableFuture.completedFuture(withoutReads(transaction, applied));
+    if (!hasReads(transaction)) {
+      return CompletableFuture.completedFuture(withoutReads(transaction, applied));
+    }
+    long created = applied.before() < applied.revision() ? applied.revision() : 0;
+    return store
+        .whenReadable(ReadConsistency.LINEARIZABLE) // a follower may lag behind
+        .thenCompose(
+            reached ->
+                collect(most -> of(transaction, applied, reads.keySpace(reached, created), most, reads)));
+  }
+
+  /**
+   * Collects what the transaction would read if it were applied now. The reply is {@code Unread} if
+   * that is too much, and null if there are more keys to visit.
+   */
+  static @Nullable OrderedTxnReply preview(
+      OrderedTransaction transaction,
+      Outcome.OrderedTxnApplied chosen,
+      KeySpace keySpace,
+      int visitsAtMost) {
+    return within(
+        transaction, 0, limits -> new OrderedResults(keySpace, chosen, visitsAtMost, limits, true));
+  }
+
+  /** Collects the results whole, or with shorter ranges if they are too large. */
+  private static @Nullable OrderedTxnReply within(
+      OrderedTransaction transaction, long growthBytes, Function<Limits, OrderedResults> create) {
+    OrderedResults results = create.apply(Limits.whole(transaction.readBytes()));
+    Chosen chosen = results.chosen(transaction);
+    if (results.isTooLarge()) {
+      results = create.apply(Limits.divided(transaction, growthBytes));
+      chosen = results.chosen(transaction);
+    }
+    if (results.visited > results.visitsAtMost) {
+      return null;
+    }
+    return results.isTooLarge()
+        ? unread(results.applied, "they are more than a response may hold")
+        : new OrderedTxnReply.Done(results.applied.revision(), chosen);
   }
 
   /** Collects results, but returns null if there are more keys to visit than the given number. */
@@ -106,7 +167,7 @@ final class OrderedResults {
   private static OrderedTxnReply withoutReads(
       OrderedTransaction transaction, Outcome.OrderedTxnApplied applied) {
     return new OrderedTxnReply.Done(
-        applied.revision(), new OrderedResults(null, applied, 0, 0).chosen(transaction));
+        applied.revision(), new OrderedResults(null, applied, 0, Limits.whole(0), false).chosen(transaction));
   }
 
   /**
@@ -121,23 +182,30 @@ final class OrderedResults {
       Outcome.OrderedTxnApplied applied,
       @Nullable KeySpace keySpace,
       int visitsAtMost) {
+    return of(transaction, applied, keySpace, visitsAtMost, null);
+  }
+
+  /** Collects the results; {@code reads} is null unless {@link ReadPreview} has let them pass. */
+  private static @Nullable OrderedTxnReply of(
+      OrderedTransaction transaction,
+      Outcome.OrderedTxnApplied applied,
+      @Nullable KeySpace keySpace,
+      int visitsAtMost,
+      @Nullable TxnReads reads) {
     if (keySpace == null) {
       return hasReads(transaction)
           ? unread(applied, "a read failed")
           : withoutReads(transaction, applied);
     }
-    OrderedResults results =
-        new OrderedResults(keySpace, applied, visitsAtMost, transaction.readBytes());
-    Chosen chosen = results.chosen(transaction);
-    if (results.visited > visitsAtMost) {
-      return null;
-    }
-    if (keySpace.floor() > applied.before()) {
-      return unread(applied, "history no longer has them");
-    }
-    return results.isTooLarge()
-        ? unread(applied, "they have more than " + transaction.readBytes() + " bytes")
-        : new OrderedTxnReply.Done(applied.revision(), chosen);
+    OrderedTxnReply reply =
+        within(
+            transaction,
+            reads == null ? 0 : ReadPreview.GROWTH_BYTES,
+            limits -> new OrderedResults(keySpace, applied, visitsAtMost, limits, false));
+    long before = applied.before();
+    boolean isComplete =
+        reads == null ? keySpace.floor() <= before : reads.isComplete(keySpace, before);
+    return isComplete ? reply : unread(applied, "history no longer has them");
   }
 
   private static OrderedTxnReply unread(Outcome.OrderedTxnApplied applied, String reason) {
@@ -145,7 +213,7 @@ final class OrderedResults {
   }
 
   private boolean isTooLarge() {
-    return bytes > bytesAtMost && values > 1;
+    return (bytes > limits.bytes() && values > 1) || values > AnswerBudget.KEYS_MAX;
   }
 
   private Chosen chosen(OrderedTransaction transaction) {
@@ -166,17 +234,21 @@ final class OrderedResults {
                   });
               yield new Result.Deleted(effects.next());
             }
-            case Operation.Write(Write.Put put) -> written(put.put().key());
-            case Operation.Write(Write.Rewrite rewrite) -> written(rewrite.key());
+            case Operation.Write(Write.Put put) -> written(put.put().key(), put.put().value());
+            case Operation.Write(Write.Rewrite rewrite) -> written(rewrite.key(), rewrite.value());
           });
     }
     return new Chosen(succeeded, results);
   }
 
-  private Result written(Key key) {
-    if (keySpace != null) {
+  private Result written(Key key, @Nullable Value value) {
+    if (isPreview && value != null) {
+      VersionedValue next = VersionedValue.copy(value, 0, 0, 0, Command.NO_DEADLINE, Command.NO_LEASE);
+      changed.put(key, new Changed(next));
+    } else if (keySpace != null) {
       VersionedValue newest = keySpace.newest(key);
-      changed.put(key, new Changed(newest == null ? null : newest.at(applied.revision())));
+      VersionedValue now = newest == null ? null : newest.at(applied.revision());
+      changed.put(key, new Changed(now == null || now.isTombstone() ? null : now));
     }
     return new Result.Written(effects.next());
   }
@@ -206,6 +278,7 @@ final class OrderedResults {
     private @Nullable KeyEntry next;
     private boolean hasMore;
     private long total;
+    private long ownBytes;
 
     Reading(Operation.Read read) {
       this.read = read;
@@ -252,14 +325,23 @@ final class OrderedResults {
     private boolean take(KeyEntry entry) {
       visited++;
       total++;
-      if (entries.size() < read.limit()) {
+      long size = (long) entry.key().size() + entry.versioned().value().size();
+      if (!hasMore && entries.size() < read.limit() && !endsPage(size)) {
         entries.add(entry);
         values++;
-        bytes += entry.key().size() + entry.versioned().value().size();
+        bytes += size;
+        ownBytes += size;
       } else {
         hasMore = true;
       }
       return isUnfinished();
+    }
+
+    /** Returns whether the next key is left out. A read without a limit is never cut short. */
+    private boolean endsPage(long size) {
+      return read.limit() < Integer.MAX_VALUE
+          && !entries.isEmpty()
+          && (ownBytes + size > limits.pageBytes() || entries.size() >= limits.pageKeys());
     }
 
     private boolean isUnfinished() {

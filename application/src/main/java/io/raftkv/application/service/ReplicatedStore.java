@@ -24,7 +24,6 @@ import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.visit.Sender;
 import io.raftkv.domain.access.Authority;
-import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
@@ -223,22 +222,7 @@ public final class ReplicatedStore implements KeyValueStore {
 
   @Override
   public CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id) {
-    TxnReads reads = new TxnReads(stateMachine, transaction::reads);
-    Command.Txn command = reads.namedIn(transaction.command());
-    return submit(command, id)
-        .thenCompose(
-            reply -> {
-              if (reply instanceof WriteReply.Applied(Outcome.TxnApplied applied)) {
-                counts.add(applied.succeeded() ? command.then() : command.otherwise());
-                TxnResults results = new TxnResults(transaction, applied);
-                counts.gets.add(results.reads());
-                return results.reads() == 0
-                    ? CompletableFuture.completedFuture(results.reply(null))
-                    : whenReadable(ReadConsistency.LINEARIZABLE)
-                        .thenApply(reached -> results.reply(reads.keySpace(reached)));
-              }
-              return CompletableFuture.completedFuture(new TxnReply.Failed(reply));
-            });
+    return new TxnWrites(this, stateMachine, counts, authority, id).run(transaction);
   }
 
   @Override
@@ -251,17 +235,7 @@ public final class ReplicatedStore implements KeyValueStore {
     if (transaction.onlyReads()) {
       return OrderedReads.reply(this, stateMachine, transaction);
     }
-    TxnReads reads = new TxnReads(stateMachine, transaction::reads);
-    Branches branches = reads.namedIn(OrderedPlan.branches(transaction));
-    return submit(new Command.OrderedTxn(branches, OrderedTransaction.KEYS_MAX), id)
-        .thenCompose(
-            reply -> {
-              if (reply instanceof WriteReply.Applied(Outcome.OrderedTxnApplied applied)) {
-                counts.add(branches, applied);
-                return OrderedResults.reply(this, reads, transaction, applied);
-              }
-              return CompletableFuture.completedFuture(new OrderedTxnReply.Failed(reply));
-            });
+    return new TxnWrites(this, stateMachine, counts, authority, id).run(transaction);
   }
 
   @Override

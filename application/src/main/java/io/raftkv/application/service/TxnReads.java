@@ -1,5 +1,6 @@
 package io.raftkv.application.service;
 
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
@@ -9,6 +10,7 @@ import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.domain.state.Territory;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,7 @@ final class TxnReads {
   private final StateMachine state;
   private final Supplier<Stream<KeyNeed>> reads;
   private final boolean areNamed;
+  private volatile KeySpace.@Nullable Pin pin;
 
   TxnReads(StateMachine state, Supplier<Stream<KeyNeed>> reads) {
     this.state = state;
@@ -59,13 +62,39 @@ final class TxnReads {
         condition.operand());
   }
 
-  /** Returns the keys to read from after the barrier; null if they cannot be read here. */
-  @Nullable KeySpace keySpace(ReadBarrier.Reached reached) {
+  /** Runs the transaction, and keeps the history that its reads need until it has its reply. */
+  <R> CompletableFuture<R> keepingHistory(Supplier<CompletableFuture<R>> transaction) {
+    long revision = state.view().revision();
+    KeySpace.Pin own = state.keySpace().pin(revision);
+    pin = own;
+    return CompletableFuture.completedFuture(transaction)
+        .thenCompose(Supplier::get)
+        .whenComplete((_, _) -> own.close());
+  }
+
+  /** Returns whether a read of the revision, which has just ended, has seen all keys. */
+  boolean isComplete(KeySpace keySpace, long revision) {
+    KeySpace.Pin own = pin;
+    return keySpace.floor() <= revision || (own != null && own.covers(keySpace, revision));
+  }
+
+  /**
+   * Returns the keys to read from after the barrier; null if they cannot be read here.
+   *
+   * @param created the revision that the transaction has created, or 0. A node that has it needs no
+   *     leader to answer
+   */
+  @Nullable KeySpace keySpace(ReadBarrier.Reached reached, long created) {
+    boolean isApplied =
+        reached.refusal() == null
+            || (reached.refusal() != Refusal.DIVERGED
+                && created > 0
+                && state.view().revision() >= created);
     Territory territory = state.territory();
     boolean wereHere =
         areNamed
             || territory.isUndivided()
             || territory.holds(reads.get().map(KeyNeed::range).toList());
-    return reached.refusal() == null && wereHere ? state.keySpace() : null;
+    return isApplied && wereHere ? state.keySpace() : null;
   }
 }

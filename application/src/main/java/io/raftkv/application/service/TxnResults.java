@@ -3,6 +3,7 @@ package io.raftkv.application.service;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.Transaction.Operation;
 import io.raftkv.application.api.TxnReply;
+import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
@@ -11,6 +12,7 @@ import io.raftkv.domain.state.VersionedValue;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TxnResults {
   /** The greatest size of all values together, in bytes. A single value may be larger. */
-  private static final long READ_BYTES_MAX = 3L << 20;
+  static final long READ_BYTES_MAX = 3L << 20;
 
   private final List<Operation> operations;
   private final Outcome.TxnApplied applied;
@@ -40,6 +42,21 @@ final class TxnResults {
 
   /** Collects the results from keys that have the transaction; null if there are none to be had. */
   TxnReply reply(@Nullable KeySpace keySpace) {
+    return reply(keySpace, READ_BYTES_MAX, (keys, revision) -> keys.floor() <= revision);
+  }
+
+  /** Collects the results of a transaction that {@link ReadPreview} has let pass. */
+  TxnReply reply(TxnReads reads, ReadBarrier.Reached reached) {
+    boolean wrote =
+        applied.effects().stream().anyMatch(effect -> effect.version() > 0 || effect.existed());
+    return reply(
+        reads.keySpace(reached, wrote ? applied.revision() : 0),
+        READ_BYTES_MAX + ReadPreview.GROWTH_BYTES,
+        reads::isComplete);
+  }
+
+  private TxnReply reply(
+      @Nullable KeySpace keySpace, long bytesAtMost, BiPredicate<KeySpace, Long> isComplete) {
     long bytes = 0;
     List<TxnReply.Result> results = new ArrayList<>(operations.size());
     Iterator<Outcome.Effect> effects = applied.effects().iterator();
@@ -52,13 +69,13 @@ final class TxnResults {
         case Operation.Read(Key key) -> {
           VersionedValue newest = keySpace == null ? null : keySpace.newest(key);
           VersionedValue then = newest == null ? null : newest.at(applied.revision());
-          if (keySpace == null || keySpace.floor() > applied.revision()) {
+          if (keySpace == null || !isComplete.test(keySpace, applied.revision())) {
             return unread("a read failed; read the keys again");
           }
           VersionedValue found = then == null || then.isTombstone() ? null : then;
           bytes += found == null ? 0 : found.value().size();
-          if (found != null && bytes > READ_BYTES_MAX && bytes > found.value().size()) {
-            return unread("they have more than " + READ_BYTES_MAX + " bytes; read the keys again");
+          if (found != null && bytes > bytesAtMost && bytes > found.value().size()) {
+            return unread("they have more than " + bytesAtMost + " bytes; read the keys again");
           }
           results.add(new TxnReply.Result.Read(found));
         }

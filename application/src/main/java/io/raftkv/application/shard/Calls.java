@@ -1,7 +1,9 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
+import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.service.Transactions;
 import io.raftkv.application.visit.StoreCall;
@@ -81,6 +83,13 @@ final class Calls {
               done(deletion, deleted, keys == null ? List.of() : keys.changes()));
       default -> call.failed(new WriteReply.Applied(outcome));
     };
+  }
+
+  /** Returns whether the results of the rehearsed write do not fit into an answer. */
+  static boolean readsTooMuch(StoreCall.Write call, Rehearsal rehearsal) {
+    VisitReply reply = reply(call, rehearsal.outcome(), rehearsal);
+    return reply instanceof VisitReply.Ran(TxnReply.Unread _)
+        || reply instanceof VisitReply.RanOrdered(OrderedTxnReply.Unread _);
   }
 
   private static RangeDeletionReply done(

@@ -22,6 +22,9 @@ public final class Reception {
   /** The greatest size of the keys in one answer. A message between nodes has 64 MiB at most. */
   private static final long KEY_BYTES_MAX = 60L << 20;
 
+  /** The most that a transaction reads for another node. A message between nodes has 64 MiB. */
+  private static final long READ_BYTES_MAX = 40L << 20;
+
   private final ShardGroups groups;
   private final HostedWatches watches;
   private final PinnedImages images;
@@ -42,6 +45,8 @@ public final class Reception {
     }
     LocalPlace place = new LocalPlace(groups, visit.shard(), group);
     return switch (visit.question()) {
+      case Visit.Request(Sender sender, StoreCall.RunOrdered(var txn, var id), long nextAttempt) ->
+          place.write(sender, new StoreCall.RunOrdered(txn.readingAtMost(READ_BYTES_MAX), id), nextAttempt);
       case Visit.Request(Sender sender, StoreCall.Write call, long nextAttempt) ->
           place.write(sender, call, nextAttempt);
       case Visit.Request(Sender sender, StoreCall.Read call, _) -> place.read(sender, call);

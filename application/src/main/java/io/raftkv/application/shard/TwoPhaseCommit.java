@@ -196,6 +196,9 @@ final class TwoPhaseCommit {
     if (home == 0 && others().anyMatch(group -> isTooLarge(rehearsal.edits(keysOf(group))))) {
       return abort(call.refused(Refusal.TOO_LARGE));
     }
+    if (Calls.readsTooMuch(call, rehearsal)) {
+      return abort(call.failed(new WriteReply.Applied(new Outcome.TooManyKeys())));
+    }
     RequestId request = call.id();
     return commit(
         rehearsal,

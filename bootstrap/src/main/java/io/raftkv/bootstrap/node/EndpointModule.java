@@ -13,6 +13,7 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.application.api.AccessControl;
 import io.raftkv.application.api.Accounts;
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
@@ -28,10 +29,12 @@ import io.raftkv.application.port.RateLimiter;
 import io.raftkv.application.service.ReplicatedStore;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.ConnectionShares;
+import io.raftkv.bootstrap.config.HeapShares;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.limits.ConnectionWatch;
+import io.raftkv.bootstrap.metrics.AnswerMeters;
 import io.raftkv.bootstrap.metrics.MeteredStore;
 import io.raftkv.bootstrap.metrics.Series;
 import io.raftkv.bootstrap.tls.NodeTls;
@@ -78,6 +81,7 @@ interface EndpointModule {
       NodeState node,
       Cluster cluster,
       Shards shards,
+      AnswerBudget answers,
       InstantSource clock) {
     return new UseCases(
         new Entrance(access, limiter),
@@ -90,7 +94,17 @@ interface EndpointModule {
         cluster,
         shards,
         new Deadlines(clock),
-        new SlowRequests(SLOW, System::nanoTime));
+        new SlowRequests(SLOW, System::nanoTime),
+        answers);
+  }
+
+  @Provides
+  @Singleton
+  static AnswerBudget answers(HeapShares heap, MeterRegistry registry) {
+    AnswerBudget budget =
+        new AnswerBudget(heap.answerBytes(), heap.largestAnswerBytes(HeapShares.spareBytes()));
+    AnswerMeters.bind(registry, budget);
+    return budget;
   }
 
   @Provides
@@ -186,7 +200,7 @@ interface EndpointModule {
   }
 
   /**
-   * Returns the memory for requests, and that for responses: an eighth of the heap each, but enough
+   * Returns the memory for requests: an eighth of the heap, but enough
    * for eight of the largest requests.
    */
   private static long maxTransitBytes(int maxRequestBytes) {

@@ -3,6 +3,7 @@ package io.raftkv.client;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcOptions;
 import io.raftkv.adapters.grpc.GrpcTls;
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
@@ -91,7 +92,8 @@ final class RealServer implements AutoCloseable {
             cluster,
             shards,
             new Deadlines(clock),
-            SlowRequests.NONE),
+            SlowRequests.NONE,
+new AnswerBudget(64 << 20, 64 << 20)),
         (method, _, _) -> calls.add(port + " " + method),
         Runnable::run);
   }

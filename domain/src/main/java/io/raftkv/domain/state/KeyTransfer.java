@@ -74,7 +74,8 @@ final class KeyTransfer {
         Math.max(revision, leased.modRevision()),
         LAPSED_MILLIS,
         Command.NO_LEASE,
-        leased);
+        // A revision that this group has not reached would keep all later history from being dropped.
+        leased.modRevision() > revision ? null : leased);
   }
 
   private void add(Key key, VersionedValue next) {

@@ -2,7 +2,7 @@ package io.raftkv.adapters.http.call;
 
 import io.raftkv.adapters.http.edge.RequestOrigin;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
-import io.raftkv.adapters.http.message.Budgets;
+import io.raftkv.adapters.http.message.ByteBudget;
 import io.raftkv.adapters.http.message.EarlyResponse;
 import io.raftkv.adapters.http.message.Framing;
 import io.raftkv.adapters.http.message.Json;
@@ -10,9 +10,11 @@ import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestBody;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.adapters.http.options.HttpOptions;
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.Reservation;
 import io.raftkv.application.api.Watches;
 import io.raftkv.application.edge.Admission;
 import io.raftkv.application.problem.AccountProblems;
@@ -48,7 +50,7 @@ public final class Call {
   /** The content type of values and backups, which are plain bytes. */
   public static final String BYTES = "application/octet-stream";
 
-  private static final String JSON = "application/json";
+  static final String JSON = "application/json";
   private static final byte[] NO_BYTES = {};
 
   private static final Logger LOG = LogManager.getLogger(Call.class);
@@ -58,7 +60,8 @@ public final class Call {
   private final Route route;
   private final RequestOrigin origin;
   private final long startNanos;
-  private final Budgets budgets;
+  private final ByteBudget bodies;
+  private final Reservation reservation;
   private final Consumer<Call> ended;
   private byte[] key = NO_BYTES;
   private long bodyLength = Framing.UNKNOWN;
@@ -76,14 +79,16 @@ public final class Call {
   Call(
       HttpServerExchange exchange,
       HttpOptions options,
-      Budgets budgets,
+      ByteBudget bodies,
+      AnswerBudget answers,
       Route route,
       RequestTrace trace,
       long startNanos,
       Consumer<Call> ended) {
     this.exchange = exchange;
     this.options = options;
-    this.budgets = budgets;
+    this.bodies = bodies;
+    this.reservation = answers.open(() -> exchange.getIoThread().execute(this::closeConnection));
     this.route = route;
     this.origin = new RequestOrigin(exchange, trace, options.edge().trustedProxies());
     this.startNanos = startNanos;
@@ -125,6 +130,7 @@ public final class Call {
   void tellEnded() {
     if (!toldEnded) {
       toldEnded = true;
+      reservation.close();
       ended.accept(this);
     }
   }
@@ -184,6 +190,11 @@ public final class Call {
   /** Returns the nanoseconds since the head was read. */
   public long nanos() {
     return System.nanoTime() - startNanos;
+  }
+
+  /** Returns the memory for the response. */
+  public Reservation reservation() {
+    return reservation;
   }
 
   /** Returns the query parameters. */
@@ -282,7 +293,7 @@ public final class Call {
           new RequestBody(
               exchange,
               options,
-              budgets.requests(),
+              bodies,
               bodyLength,
               startNanos + options.readTimeout().toNanos(),
               this::guard);
@@ -303,6 +314,7 @@ public final class Call {
 
   /** Answers with a body. */
   public void send(int status, String contentType, ByteBuffer content) {
+    reservation.startSending();
     exchange.setStatusCode(status);
     HeaderMap headers = exchange.getResponseHeaders();
     headers.put(Headers.CONTENT_TYPE, contentType);
@@ -326,23 +338,6 @@ public final class Call {
   /** Answers with a short JSON object. */
   public void json(int status, Json.Fields fields) {
     send(status, JSON, Json.object(fields));
-  }
-
-  /**
-   * Answers 200 with a JSON object that may be long.
-   *
-   * @param bytes the approximate length of the JSON
-   * @throws RequestFault 503 if other responses take all the memory
-   */
-  public void longJson(long bytes, Json.Fields fields) {
-    budgets.reserveResponse(exchange, bytes);
-    send(200, JSON, Json.object(Math.toIntExact(bytes), fields));
-  }
-
-  /** Answers 200 with a JSON array that may be long. The callback writes its elements. */
-  public void longJsonArray(long bytes, Json.Fields elements) {
-    budgets.reserveResponse(exchange, bytes);
-    send(200, JSON, Json.array(Math.toIntExact(bytes), elements));
   }
 
   /** Answers with the error. If a response is already under way, closes the connection instead. */

@@ -2,12 +2,13 @@ package io.raftkv.adapters.http.call;
 
 import io.raftkv.adapters.http.edge.CrossOrigin;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
-import io.raftkv.adapters.http.message.Budgets;
+import io.raftkv.adapters.http.message.ByteBudget;
 import io.raftkv.adapters.http.message.Framing;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.adapters.http.message.RequestLine;
 import io.raftkv.adapters.http.options.HttpOptions;
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.edge.Entrance;
 import io.raftkv.application.edge.RequestIds;
 import io.raftkv.application.trace.RequestTrace;
@@ -39,7 +40,8 @@ public final class Dispatcher implements HttpHandler {
   private final HttpOptions options;
   private final RequestIds ids;
   private final Consumer<Call> log;
-  private final Budgets budgets;
+  private final ByteBudget bodies;
+  private final AnswerBudget answers;
   private final SecurityHeaders securityHeaders;
   private final CrossOrigin crossOrigin;
   private final AtomicInteger underWay = new AtomicInteger();
@@ -57,6 +59,7 @@ public final class Dispatcher implements HttpHandler {
   public Dispatcher(
       Routes routes,
       Entrance entrance,
+      AnswerBudget answers,
       HttpOptions options,
       RequestIds ids,
       Consumer<Call> log,
@@ -66,7 +69,8 @@ public final class Dispatcher implements HttpHandler {
     this.options = options;
     this.ids = ids;
     this.log = log;
-    this.budgets = Budgets.of(options);
+    this.bodies = new ByteBudget(options.maxTransitBytes());
+    this.answers = answers;
     this.securityHeaders = securityHeaders;
     this.crossOrigin = new CrossOrigin(options.edge().corsOrigins());
   }
@@ -102,7 +106,7 @@ public final class Dispatcher implements HttpHandler {
     String path = RequestLine.path(exchange);
     Routes.Match match = match(path);
     Route route = match == null ? Route.UNMATCHED : match.route();
-    Call call = new Call(exchange, options, budgets, route, trace, start, ended);
+    Call call = new Call(exchange, options, bodies, answers, route, trace, start, ended);
     exchange.addExchangeCompleteListener(
         (done, next) -> {
           call.tellEnded();

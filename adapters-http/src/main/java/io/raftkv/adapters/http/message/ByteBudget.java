@@ -10,7 +10,8 @@ public final class ByteBudget {
   private final long bytesMax;
   private final AtomicLong taken = new AtomicLong();
 
-  ByteBudget(long bytesMax) {
+  /** Creates a budget of this many bytes. */
+  public ByteBudget(long bytesMax) {
     this.bytesMax = bytesMax;
   }
 

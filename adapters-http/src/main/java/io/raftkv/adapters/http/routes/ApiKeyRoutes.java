@@ -2,6 +2,7 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Accounts.NewKey;
@@ -40,7 +41,7 @@ final class ApiKeyRoutes {
     long sum = bytes;
     call.onWorker(
         () ->
-            call.longJsonArray(
+            LongResponses.jsonArray(call, 
                 sum,
                 json -> {
                   for (ApiKey key : keys) {

@@ -2,9 +2,11 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.application.api.AnswerSizes;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.duration.GoDuration;
@@ -36,7 +38,15 @@ final class KeyDetailRoutes {
   }
 
   void ttl(Call call) {
-    read(call, (key, found) -> ttl(call, key, found));
+    Key key = Requests.key(call);
+    call.await(
+        KeyRoutes.read(call, key),
+        reply -> {
+          VersionedValue found = KeyRoutes.found(call, reply);
+          if (found != null) {
+            ttl(call, key, found);
+          }
+        });
   }
 
   private void ttl(Call call, Key key, VersionedValue found) {
@@ -105,9 +115,14 @@ final class KeyDetailRoutes {
   }
 
   void version(Call call) {
-    read(
-        call,
-        (key, found) -> {
+    Key key = Requests.key(call);
+    call.await(
+        call.reservation().read(() -> KeyRoutes.read(call, key), reply -> 2 * AnswerSizes.of(reply)),
+        granted -> {
+          VersionedValue found = KeyRoutes.found(call, LongResponses.granted(granted));
+          if (found == null) {
+            return;
+          }
           if (found.value().size() >= Call.WORKER_BYTES) {
             call.onWorker(() -> version(call, key, found));
           } else {
@@ -121,7 +136,7 @@ final class KeyDetailRoutes {
     String text = PercentDecoding.utf8(bytes);
     String name = key.utf8();
     long value = text != null ? Json.printedBytes(text) : 4L * ((bytes.length + 2) / 3);
-    call.longJson(
+    LongResponses.json(call, 
         FRAME_BYTES + Json.printedBytes(name) + value,
         json -> {
           json.writeStringField("key", name);
@@ -133,25 +148,6 @@ final class KeyDetailRoutes {
           json.writeNumberField("version", found.version());
           json.writeNumberField("mod_revision", found.modRevision());
           EntryJson.writeLease(json, found);
-        });
-  }
-
-  /** The next step after a key was found. */
-  @FunctionalInterface
-  private interface Found {
-    /** Answers the call. */
-    void accept(Key key, VersionedValue found);
-  }
-
-  private void read(Call call, Found then) {
-    Key key = Requests.key(call);
-    call.await(
-        KeyRoutes.read(call, key),
-        reply -> {
-          VersionedValue found = KeyRoutes.found(call, reply);
-          if (found != null) {
-            then.accept(key, found);
-          }
         });
   }
 

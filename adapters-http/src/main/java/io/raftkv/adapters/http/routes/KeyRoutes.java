@@ -1,7 +1,9 @@
 package io.raftkv.adapters.http.routes;
 
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.application.api.AnswerSizes;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.api.ReadConsistency;
@@ -92,8 +94,9 @@ final class KeyRoutes {
     Key key = Requests.key(call);
     Preconditions.OfGet conditions = Preconditions.ofGet(call.requestHeaders());
     call.await(
-        read(call, key),
-        reply -> {
+        call.reservation().read(() -> read(call, key), AnswerSizes::of),
+        granted -> {
+          ReadReply reply = LongResponses.granted(granted);
           NodeStatus status = node.status();
           call.header(STATE, status.role());
           if (status.leaderHttpAddress() != null) {

@@ -3,6 +3,7 @@ package io.raftkv.adapters.http.routes;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.Query;
@@ -116,7 +117,7 @@ final class LeaseRoutes {
       names.add(name);
     }
     boolean hasMore = shown.hasMoreKeys() || names.size() < shown.keys().size();
-    call.longJson(
+    LongResponses.json(call, 
         bytes,
         json -> {
           write(json, shown.lease());
@@ -153,7 +154,7 @@ final class LeaseRoutes {
   }
 
   private static void list(Call call, Leases.Page page, int limit) {
-    call.longJson(
+    LongResponses.json(call, 
         LEASE_BYTES * (1 + page.leases().size()),
         json -> {
           json.writeArrayFieldStart("leases");

@@ -2,6 +2,7 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestFault;
@@ -69,9 +70,12 @@ final class ListRoute {
     call.onWorker(
         () ->
             call.awaitOnWorker(
-                call.store().scan(page),
-                reply -> {
-                  switch (reply) {
+                call.reservation()
+                    .read(
+                        () -> call.store().scan(page),
+                        reply -> reply instanceof PageReply.Page found ? cut(call, found, values).bytes() : 0),
+                granted -> {
+                  switch (LongResponses.granted(granted)) {
                     case PageReply.Page found -> answer(call, page, cut(call, found, values));
                     case ReadFailure failure -> call.fail(RequestFault.of(Problems.of(failure)));
                   }
@@ -169,7 +173,7 @@ final class ListRoute {
 
   private void answer(Call call, PageQuery query, Cut cut) {
     call.header(KeyRoutes.REVISION, Long.toString(cut.page().storeRevision()));
-    call.longJson(
+    LongResponses.json(call, 
         cut.bytes(),
         json -> {
           int count = cut.names().size();

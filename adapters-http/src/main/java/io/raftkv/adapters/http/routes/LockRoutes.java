@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.Call;
 import io.raftkv.adapters.http.call.Departure;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.Leases;
@@ -173,7 +174,7 @@ final class LockRoutes {
               + Json.printedBytes(contender.key().utf8())
               + 2L * contender.value().size();
     }
-    call.longJson(
+    LongResponses.json(call, 
         bytes,
         json -> {
           json.writeStringField("name", name.utf8());

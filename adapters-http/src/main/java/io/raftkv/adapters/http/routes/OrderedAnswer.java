@@ -2,6 +2,7 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.Deadlines;
@@ -15,10 +16,14 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Branches.Write;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the results of ordered transactions as JSON. */
@@ -29,13 +34,21 @@ final class OrderedAnswer {
     this.deadlines = deadlines;
   }
 
-  /** Answers the call with the reply to this transaction. */
-  void send(Call call, OrderedTransaction transaction, OrderedTxnReply reply) {
+  /** Runs the transaction, and answers the call. */
+  void run(Call call, OrderedTransaction transaction, @Nullable RequestId id) {
+    Supplier<CompletableFuture<OrderedTxnReply>> run = () -> call.store().txn(transaction, id);
+    ToLongFunction<OrderedTxnReply> size =
+        reply -> reply instanceof OrderedTxnReply.Done done ? printedBytes(transaction, done.chosen()) : 0;
+    call.await(
+        call.reservation().run(transaction, run, size),
+        reply -> send(call, transaction, LongResponses.granted(reply)));
+  }
+
+  private void send(Call call, OrderedTransaction transaction, OrderedTxnReply reply) {
     switch (reply) {
       case OrderedTxnReply.Done(long revision, Chosen chosen) ->
           TxnRoute.answer(
               call,
-              revision,
               printedBytes(transaction, chosen),
               json -> {
                 json.writeBooleanField("succeeded", chosen.succeeded());

@@ -2,6 +2,7 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Query;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.Deadlines;
@@ -40,7 +41,17 @@ final class PrefixDeletionRoute {
             List.of(range(call.query(), call.options().maxKeyBytes())),
             0,
             previous ? PREVIOUS_BYTES_MAX : 0);
-    call.await(call.store().deleteRange(deletion, id), reply -> answer(call, reply, previous));
+    call.await(
+        call.reservation()
+            .write(
+                previous ? Long.MAX_VALUE : 0,
+                () -> call.store().deleteRange(deletion, id),
+                reply -> reply instanceof RangeDeletionReply.Done done ? printedBytes(done) : 0),
+        reply -> answer(call, LongResponses.granted(reply), previous));
+  }
+
+  private static long printedBytes(RangeDeletionReply.Done done) {
+    return FRAME_BYTES + EntryJson.printedBytes(done.previous());
   }
 
   /** Returns the range to delete. A script whose variable is empty must not delete everything. */
@@ -65,24 +76,13 @@ final class PrefixDeletionRoute {
   }
 
   private void answerWithPrevious(Call call, RangeDeletionReply.Done done) {
-    try {
-      call.longJson(
-          FRAME_BYTES + EntryJson.printedBytes(done.previous()),
-          json -> {
-            write(json, done);
-            EntryJson.writeAll(json, "previous", done.previous(), deadlines);
-            json.writeBooleanField("has_all_previous", done.hasAllPrevious());
-          });
-    } catch (RequestFault noMemory) {
-      // The fault itself would say that nothing was changed.
-      call.json(
-          200,
-          json -> {
-            write(json, done);
-            EntryJson.writeAll(json, "previous", List.of(), deadlines);
-            json.writeBooleanField("has_all_previous", done.keys() == 0);
-          });
-    }
+    LongResponses.json(call, 
+        printedBytes(done),
+        json -> {
+          write(json, done);
+          EntryJson.writeAll(json, "previous", done.previous(), deadlines);
+          json.writeBooleanField("has_all_previous", done.hasAllPrevious());
+        });
   }
 
   private static void write(JsonGenerator json, RangeDeletionReply.Done done) throws IOException {

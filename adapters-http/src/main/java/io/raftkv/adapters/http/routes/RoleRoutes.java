@@ -3,6 +3,7 @@ package io.raftkv.adapters.http.routes;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.AccountReply;
@@ -47,7 +48,7 @@ final class RoleRoutes {
     long sum = bytes;
     call.onWorker(
         () ->
-            call.longJsonArray(
+            LongResponses.jsonArray(call, 
                 sum,
                 json -> {
                   for (NamedRole role : all) {

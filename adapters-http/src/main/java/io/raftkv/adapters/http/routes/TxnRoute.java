@@ -3,10 +3,10 @@ package io.raftkv.adapters.http.routes;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.Deadlines;
-import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.Transaction.Operation;
 import io.raftkv.application.api.TxnReply;
@@ -49,14 +49,16 @@ final class TxnRoute {
         body -> {
           Requests.refuseUnknown(body, BODY_FIELDS);
           if (Requests.flag(body, "ordered")) {
-            OrderedTransaction transaction = orderedOperations.transaction(call, body);
-            call.await(
-                call.store().txn(transaction, id),
-                reply -> orderedAnswer.send(call, transaction, reply));
+            orderedAnswer.run(call, orderedOperations.transaction(call, body), id);
           } else {
             Transaction transaction = transaction(call, body);
             call.await(
-                call.store().txn(transaction, id), reply -> answer(call, transaction, reply));
+                call.reservation()
+                    .write(
+                        transaction.readKeysAtMost(),
+                        () -> call.store().txn(transaction, id),
+                        reply -> reply instanceof TxnReply.Done done ? printedBytes(transaction, done) : 0),
+                reply -> answer(call, transaction, LongResponses.granted(reply)));
           }
         });
   }
@@ -82,25 +84,26 @@ final class TxnRoute {
    * Answers with the results of a transaction that has been applied. Long results are written on a
    * worker.
    *
-   * @param bytes the approximate length of the JSON
+   * @param bytes the approximate length of the JSON, which the call has reserved
    */
-  static void answer(Call call, long revision, long bytes, Json.Fields fields) {
+  static void answer(Call call, long bytes, Json.Fields fields) {
     if (bytes >= Call.WORKER_BYTES) {
-      call.onWorker(() -> send(call, revision, bytes, fields));
+      call.onWorker(() -> LongResponses.json(call, bytes, fields));
     } else {
-      send(call, revision, bytes, fields);
+      LongResponses.json(call, bytes, fields);
     }
   }
 
-  private static void send(Call call, long revision, long bytes, Json.Fields fields) {
-    try {
-      call.longJson(bytes, fields);
-    } catch (RequestFault noMemory) {
-      // The fault itself would say that nothing was changed.
-      TxnReply.Unread unread =
-          new TxnReply.Unread(revision, "the server is busy with other responses; read the keys");
-      throw RequestFault.of(Problems.of(unread));
+  private static long printedBytes(Transaction transaction, TxnReply.Done done) {
+    List<Operation> chosen = transaction.chosen(done.succeeded());
+    long bytes = RESULT_BYTES;
+    for (int i = 0; i < chosen.size(); i++) {
+      bytes += RESULT_BYTES + Json.printedBytes(chosen.get(i).key().utf8());
+      if (done.results().get(i) instanceof Result.Read(VersionedValue found) && found != null) {
+        bytes += 4L * ((found.value().size() + 2) / 3);
+      }
     }
+    return bytes;
   }
 
   private void answer(Call call, Transaction transaction, TxnReply reply) {
@@ -109,17 +112,9 @@ final class TxnRoute {
       case TxnReply.Failed(var why) -> call.fail(RequestFault.of(Problems.of(why)));
       case TxnReply.Done done -> {
         List<Operation> chosen = transaction.chosen(done.succeeded());
-        long bytes = RESULT_BYTES;
-        for (int i = 0; i < chosen.size(); i++) {
-          bytes += RESULT_BYTES + Json.printedBytes(chosen.get(i).key().utf8());
-          if (done.results().get(i) instanceof Result.Read(VersionedValue found) && found != null) {
-            bytes += 4L * ((found.value().size() + 2) / 3);
-          }
-        }
         answer(
             call,
-            done.revision(),
-            bytes,
+            printedBytes(transaction, done),
             json -> {
               json.writeBooleanField("succeeded", done.succeeded());
               json.writeNumberField("revision", done.revision());

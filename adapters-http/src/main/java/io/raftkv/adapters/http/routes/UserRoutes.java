@@ -1,6 +1,7 @@
 package io.raftkv.adapters.http.routes;
 
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.AccountReply;
 import io.raftkv.application.api.Accounts;
@@ -48,7 +49,7 @@ final class UserRoutes {
     long sum = bytes;
     call.onWorker(
         () ->
-            call.longJsonArray(
+            LongResponses.jsonArray(call, 
                 sum,
                 json -> {
                   for (User user : users) {

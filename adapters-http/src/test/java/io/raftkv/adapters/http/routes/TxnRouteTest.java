@@ -86,15 +86,21 @@ final class TxnRouteTest extends HttpTestCase {
   }
 
   @Test
-  void tooLongResultSaysThatTheTransactionWasApplied() throws IOException {
+  void transactionWithTooLongResultsIsRefusedBeforeItWrites() throws IOException {
     String value = "v".repeat(40_000);
     StringBuilder gets = new StringBuilder();
     for (int i = 0; i < 100; i++) {
       assertEquals(201, put("/keys/k" + i, value).status());
       gets.append(i == 0 ? "" : ",").append("{\"op\":\"get\",\"key\":\"k").append(i).append("\"}");
     }
-    String answer = txn("{\"then\":[" + gets + "]}", 503);
-    assertTrue(answer.contains("\"code\":\"outcome_unknown\""), answer);
-    assertTrue(answer.contains("was applied at revision 100"), answer);
+    String write = "{\"op\":\"delete\",\"key\":\"k0\"},";
+    for (String kind : new String[] {"", "\"ordered\":true,"}) {
+      String answer = txn("{" + kind + "\"then\":[" + write + gets + "]}", 413);
+      assertTrue(answer.contains("\"code\":\"too_many_keys\""), answer);
+      assertEquals(200, get("/keys/k0").status());
+    }
+    String range = "{\"op\":\"range\",\"prefix\":\"k\"}";
+    String page = txn("{\"ordered\":true,\"then\":[" + write + range + "]}", 200);
+    assertTrue(page.contains("\"count\":78,\"has_more\":true"), "the range ends at 3 MiB");
   }
 }

@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.config;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.raftkv.domain.state.Footprint;
+import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 
@@ -17,6 +18,9 @@ import java.lang.management.ManagementFactory;
  */
 public record HeapShares(long heapBytes) {
   private static final long QUEUE_BYTES_MAX = 64L << 20;
+
+  /** A little less than the 2 GiB that a protobuf message may have. */
+  private static final long MESSAGE_BYTES_MAX = 2_000_000_000;
 
   /** The memory of a server without keys, with some room to work. */
   private static final long SERVER_BYTES = 32L << 20;
@@ -66,6 +70,12 @@ public record HeapShares(long heapBytes) {
         : 0;
   }
 
+  /** Returns the memory of this machine or container besides the largest heap of this process. */
+  public static long spareBytes() {
+    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize()
+        - Runtime.getRuntime().maxMemory();
+  }
+
   /** Returns the limit for keys and values. */
   public long quotaBytes(Configuration configuration) {
     long given = configuration.value(Settings.QUOTA_BYTES);
@@ -86,6 +96,23 @@ public record HeapShares(long heapBytes) {
   /** Returns the limit for superseded values while a snapshot is written, which needs them. */
   public long imageBytes() {
     return heapBytes / 4;
+  }
+
+  /** Returns the limit for the answers under way, in all APIs together. */
+  public long answerBytes() {
+    return Math.min(MESSAGE_BYTES_MAX, heapBytes / 8);
+  }
+
+  /**
+   * Returns the limit for one answer that cannot be divided. It waits for its client outside the
+   * heap, so it may take half of the memory that the heap leaves. Two thirds of the heap hold all
+   * keys as JSON.
+   *
+   * @param spareBytes the memory of the machine or container besides the largest heap
+   */
+  public long largestAnswerBytes(long spareBytes) {
+    long possible = Math.min(heapBytes / 3 * 2, spareBytes / 2);
+    return Math.min(MESSAGE_BYTES_MAX, Math.max(heapBytes / 6, possible));
   }
 
   /** Returns the limit for writes that wait for the log. Beyond it, callers are refused at once. */

@@ -8,6 +8,8 @@ import io.raftkv.adapters.grpc.Failures;
 import io.raftkv.application.api.LockReply;
 import io.raftkv.application.api.Locks;
 import io.raftkv.application.edge.Admission;
+import io.raftkv.application.problem.Problems;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
@@ -46,6 +48,11 @@ final class Answer {
     } catch (RuntimeException | Error fault) {
       return CompletableFuture.failedFuture(fault);
     }
+  }
+
+  /** Returns the reply of a read or write that went through a reservation, or throws its error. */
+  static <T> T granted(Optional<T> reply) {
+    return reply.orElseThrow(() -> new EtcdFault(Faults.of(Problems.noMemoryForAnswer())));
   }
 
   static <R> void send(StreamObserver<R> client, CompletableFuture<R> response) {

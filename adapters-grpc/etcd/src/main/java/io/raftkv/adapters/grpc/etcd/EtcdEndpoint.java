@@ -5,6 +5,7 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.raftkv.adapters.grpc.CallMemory;
 import io.raftkv.adapters.grpc.CallMeter;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcObserver;
@@ -64,11 +65,13 @@ public final class EtcdEndpoint {
       throws IOException {
     Heads heads = new Heads(useCases.cluster(), useCases.node());
     WatchService watches = new WatchService(heads, useCases.cluster(), System::nanoTime);
-    RangeReads reads = new RangeReads(heads, scans);
+    RangeReads reads = new RangeReads(heads, scans, useCases.answers(), useCases.entrance()::hasShards);
+    ServerSockets sockets = new ServerSockets("raftkv-etcd", options.maxConnections());
     List<ServerServiceDefinition> services =
         services(
             useCases,
             observer,
+            sockets,
             List.of(
                 new KvService(heads, reads),
                 watches,
@@ -80,7 +83,6 @@ public final class EtcdEndpoint {
                 new ElectionService(heads, reads),
                 new AuthService(heads, useCases)));
     JsonServer json = new JsonServer(services, useCases, options.hasMetrics());
-    ServerSockets sockets = new ServerSockets("raftkv-etcd", options.maxConnections());
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(GrpcEndpoint.address(options.grpc()))
             .directExecutor() // no call blocks
@@ -116,12 +118,13 @@ public final class EtcdEndpoint {
   }
 
   private static List<ServerServiceDefinition> services(
-      UseCases useCases, GrpcObserver observer, List<BindableService> all) {
+      UseCases useCases, GrpcObserver observer, ServerSockets sockets, List<BindableService> all) {
+    CallMemory memory = new CallMemory(useCases.answers(), sockets, why -> Faults.of(why).asRuntimeException());
     CallMeter meter = new CallMeter(observer, useCases.slow(), Rules::isLasting);
     Gate gate = new Gate(useCases.entrance(), useCases.cluster(), useCases.node());
     List<ServerServiceDefinition> services = new ArrayList<>();
     for (BindableService service : all) { // the last interceptor is called first
-      services.add(ServerInterceptors.intercept(ReadableRequests.of(service), gate, meter));
+      services.add(ServerInterceptors.intercept(ReadableRequests.of(service), memory, gate, meter));
     }
     return services;
   }

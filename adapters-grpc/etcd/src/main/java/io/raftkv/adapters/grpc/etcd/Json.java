@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,6 +25,15 @@ final class Json {
     try {
       return PRINTER.print(message);
     } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("only an Any can be unprintable", e);
+    }
+  }
+
+  /** Prints a message that may be long. */
+  static void print(Message message, JsonBody body) {
+    try {
+      PRINTER.appendTo(message, body);
+    } catch (IOException e) {
       throw new IllegalStateException("only an Any can be unprintable", e);
     }
   }

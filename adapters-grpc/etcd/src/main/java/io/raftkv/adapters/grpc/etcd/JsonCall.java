@@ -39,11 +39,17 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
     /** Returns whether the client has read most of what was sent. Any thread may ask. */
     boolean isReady();
 
-    /** Sends one message. */
+    /** Returns an empty body. Any thread may ask. */
+    JsonBody newBody();
+
+    /** Takes the message of a response that has just one. */
+    void send(JsonBody body);
+
+    /** Sends one message of a stream. */
     void send(String json);
 
-    /** Ends the response. */
-    void end(Status status);
+    /** Ends the response, and runs the step once it has left the socket or never will. */
+    void end(Status status, Runnable sent);
   }
 
   JsonCall(
@@ -129,6 +135,19 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
 
   @Override
   public void sendMessage(R message) {
+    if (method.getType().serverSendsOneMessage()) {
+      JsonBody body = response.newBody();
+      Json.print((Message) message, body);
+      loop.execute(
+          () -> {
+            if (ended) {
+              body.discard();
+            } else {
+              response.send(body);
+            }
+          });
+      return;
+    }
     String json = Json.print((Message) message);
     loop.execute(
         () -> {
@@ -144,8 +163,7 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
         () -> {
           if (!ended) {
             ended = true;
-            response.end(status);
-            tell(ServerCall.Listener::onComplete);
+            response.end(status, () -> tell(ServerCall.Listener::onComplete));
             context.cancel(null);
           }
         });

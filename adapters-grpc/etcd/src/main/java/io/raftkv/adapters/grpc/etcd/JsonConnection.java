@@ -10,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
@@ -172,7 +173,7 @@ final class JsonConnection extends ChannelDuplexHandler {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof IdleStateEvent && current == null) {
+    if (event instanceof IdleStateEvent && (current == null || current.hasEnded)) {
       var _ = context.close();
     }
     context.fireUserEventTriggered(event);
@@ -184,6 +185,7 @@ final class JsonConnection extends ChannelDuplexHandler {
     waiting.clear();
     if (current != null) {
       current.call.cancel();
+      current.only.discard();
     }
     context.fireChannelInactive();
   }
@@ -210,13 +212,15 @@ final class JsonConnection extends ChannelDuplexHandler {
     private final MethodDescriptor<Q, R> method;
     private final JsonCall<Q, R> call;
     private boolean keepsAlive;
-    private @Nullable String only; // the message of a response that has just one
+    private JsonBody only; // the message of a response that has just one
+    private boolean hasEnded;
     private boolean begun;
 
     Exchange(ChannelHandlerContext context, MethodDescriptor<Q, R> method, boolean keepsAlive) {
       this.context = context;
       this.method = method;
       this.keepsAlive = keepsAlive;
+      this.only = new JsonBody(context.alloc());
       this.call = new JsonCall<>(method, context.executor(), attributes(), "", this);
     }
 
@@ -249,7 +253,7 @@ final class JsonConnection extends ChannelDuplexHandler {
         ServerMethodDefinition<?, ?> handler = server.handler(method.getFullMethodName());
         call.start(handler, headers, messages);
       } catch (EtcdFault fault) {
-        end(fault.status());
+        end(fault.status(), () -> {});
       }
     }
 
@@ -264,11 +268,17 @@ final class JsonConnection extends ChannelDuplexHandler {
     }
 
     @Override
+    public JsonBody newBody() {
+      return new JsonBody(context.alloc());
+    }
+
+    @Override
+    public void send(JsonBody body) {
+      only = body;
+    }
+
+    @Override
     public void send(String json) {
-      if (method.getType().serverSendsOneMessage()) {
-        only = json;
-        return;
-      }
       begin();
       var _ = context.writeAndFlush(new DefaultHttpContent(bytes("{\"result\":" + json + "}\n")));
     }
@@ -285,21 +295,34 @@ final class JsonConnection extends ChannelDuplexHandler {
     }
 
     @Override
-    public void end(Status status) {
+    public void end(Status status, Runnable sent) {
+      hasEnded = true;
+      // The next request waits, so that a client that reads nothing holds only one response.
+      var _ =
+          last(status)
+              .addListener(
+                  written -> {
+                    sent.run();
+                    if (keepsAlive && written.isSuccess()) {
+                      next(context);
+                    } else {
+                      var _ = context.close();
+                    }
+                  });
+    }
+
+    private ChannelFuture last(Status status) {
       if (begun) {
         if (!status.isOk()) {
           var _ = context.write(new DefaultHttpContent(bytes(Json.lateError(status) + "\n")));
         }
-        var sent = context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
-        if (!keepsAlive) {
-          var _ = sent.addListener(ChannelFutureListener.CLOSE);
-        }
-      } else if (status.isOk()) {
-        answer(context, keepsAlive, 200, only == null ? "" : only);
-      } else {
-        answer(context, keepsAlive, JsonServer.httpStatus(status), Json.error(status));
+        return context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
       }
-      next(context);
+      if (!status.isOk()) {
+        only.discard();
+        only.append(Json.error(status));
+      }
+      return only.send(context, JsonServer.httpStatus(status), keepsAlive);
     }
   }
 }

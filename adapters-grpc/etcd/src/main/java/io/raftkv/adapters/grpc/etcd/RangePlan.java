@@ -1,12 +1,12 @@
 package io.raftkv.adapters.grpc.etcd;
 
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.VersionedValue;
 import io.raftkv.protocol.etcd.RangeRequest;
 import io.raftkv.protocol.etcd.RangeRequest.SortOrder;
 import io.raftkv.protocol.etcd.RangeRequest.SortTarget;
-import io.raftkv.protocol.etcd.RangeResponse;
 import io.raftkv.protocol.etcd.ResponseHeader;
 import java.util.Comparator;
 import java.util.List;
@@ -48,7 +48,7 @@ record RangePlan(RangeRequest request, KeyRange range) {
     }
     return needsAll() || request.getLimit() <= 0
         ? Integer.MAX_VALUE
-        : (int) Math.min(request.getLimit(), Integer.MAX_VALUE);
+        : (int) Math.min(request.getLimit(), Integer.MAX_VALUE - 1);
   }
 
   /** Returns whether the number of all keys is only known after a count. */
@@ -57,25 +57,40 @@ record RangePlan(RangeRequest request, KeyRange range) {
   }
 
   /**
-   * Makes the response.
+   * Selects the keys of the response. A range with a limit ends early if it would be too large.
    *
    * @param entries the keys that were read
    * @param hasMore whether the range has more keys
    * @param total the number of keys in the range, if {@link #counts}
    */
-  RangeResponse response(
-      ResponseHeader header, List<KeyEntry> entries, boolean hasMore, long total) {
-    RangeResponse.Builder response =
-        RangeResponse.newBuilder().setHeader(header).setCount(counts() ? total : entries.size());
+  RangeResult result(
+      ResponseHeader header, List<KeyEntry> entries, boolean hasMore, long total, AnswerBudget budget) {
+    long count = counts() ? total : entries.size();
+    boolean withValues = !request.getKeysOnly();
     if (request.getCountOnly()) {
-      return response.build();
+      return new RangeResult(header, List.of(), withValues, false, count);
     }
-    List<KeyEntry> shown = needsAll() ? arranged(entries) : entries;
-    boolean isCut = needsAll() && request.getLimit() > 0 && shown.size() > request.getLimit();
-    for (KeyEntry entry : isCut ? shown.subList(0, (int) request.getLimit()) : shown) {
-      response.addKvs(Messages.keyValue(entry, !request.getKeysOnly()));
+    List<KeyEntry> all = needsAll() ? arranged(entries) : entries;
+    // Only a client that reads in the order of the keys can ask for the next page.
+    long room = request.getSortTarget() == SortTarget.KEY ? budget.pageBytes() : budget.largestBytes();
+    int shown = request.getLimit() > 0 ? fitting(all, room) : all.size();
+    boolean isCut = shown < all.size();
+    return new RangeResult(
+        header, isCut ? List.copyOf(all.subList(0, shown)) : all, withValues, isCut || hasMore, count);
+  }
+
+  /** Returns how many keys fit into the limit and the bytes. The first one always does. */
+  private int fitting(List<KeyEntry> entries, long room) {
+    long most = Math.min(Math.min(entries.size(), AnswerBudget.KEYS_MAX), request.getLimit());
+    long bytes = 0;
+    int keys = 0;
+    for (; keys < most; keys++) {
+      bytes += AnswerBudget.bytesOf(entries.get(keys), !request.getKeysOnly());
+      if (keys > 0 && bytes > room) {
+        break;
+      }
     }
-    return response.setMore(isCut || hasMore).build();
+    return keys;
   }
 
   private List<KeyEntry> arranged(List<KeyEntry> entries) {

@@ -3,12 +3,15 @@ package io.raftkv.adapters.grpc.etcd;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.CallMemory;
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
+import io.raftkv.application.api.Reservation;
 import io.raftkv.application.edge.Admission;
 import io.raftkv.application.edge.Tenancy;
 import io.raftkv.domain.access.Action;
@@ -21,16 +24,19 @@ import io.raftkv.protocol.etcd.RangeStreamResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Reads of ranges. A range is answered whole, up to the limit of the request, or not at all. */
+/**
+ * Reads of ranges. A range with a limit may get fewer keys and {@code more}. A range without one is
+ * answered whole or not at all, because its clients do not look at {@code more}.
+ */
 final class RangeReads {
-  /**
-   * The greatest size of all values of a response, in bytes. The response is built in memory; a
-   * protobuf message has at most 2 GiB.
-   */
-  static final long BYTES_MAX =
-      Math.clamp(Runtime.getRuntime().maxMemory() / 8, 64L << 20, 1L << 30);
+  /** The size from which a response is built on a thread for scans. */
+  private static final long LONG_BYTES = 1 << 20;
 
   /** The revision of an empty store, at which no key can be found. */
   static final long EMPTY = 1;
@@ -40,21 +46,66 @@ final class RangeReads {
 
   private final Heads heads;
   private final Executor scans;
+  private final AnswerBudget budget;
+  private final BooleanSupplier hasShards;
 
   /**
    * Creates the reads.
    *
    * @param scans runs scans, which may take long
    */
-  RangeReads(Heads heads, Executor scans) {
+  RangeReads(Heads heads, Executor scans, AnswerBudget budget, BooleanSupplier hasShards) {
     this.heads = heads;
     this.scans = scans;
+    this.budget = budget;
+    this.hasShards = hasShards;
   }
 
+  AnswerBudget budget() {
+    return budget;
+  }
+
+  /** Reads a range whose response is short. */
   CompletableFuture<RangeResponse> read(Admission.Granted caller, RangePlan plan) {
+    return result(caller, plan, null).thenApply(RangeResult::response);
+  }
+
+  /** Reads a range, and builds the response once there is memory for it. */
+  CompletableFuture<RangeResponse> read(Admission.Granted caller, RangePlan plan, Reservation memory) {
+    return result(caller, plan, memory).thenCompose(result -> build(result.bytes(), result::response));
+  }
+
+  /** Builds a response. A long one must not hold up a thread that applies commands or does I/O. */
+  <R> CompletableFuture<R> build(long bytes, Supplier<R> response) {
+    return bytes < LONG_BYTES
+        ? CompletableFuture.completedFuture(response.get())
+        : CompletableFuture.supplyAsync(response, scans);
+  }
+
+  /** Refuses a response that is larger than the node can build. */
+  void checkSize(long bytes, long keys) {
+    if (keys > 1 && (bytes > budget.largestBytes() || keys > AnswerBudget.KEYS_MAX)) {
+      throw tooLarge();
+    }
+  }
+
+  private static EtcdFault tooLarge() {
+    return new EtcdFault(
+        Status.RESOURCE_EXHAUSTED.withDescription(
+            "etcdserver: the range is too large for one response of this node; ask for it in"
+                + " parts, with a limit"));
+  }
+
+  /**
+   * Reads a range.
+   *
+   * @param memory reserves the memory for the response; null if the caller does that
+   */
+  CompletableFuture<RangeResult> result(
+      Admission.Granted caller, RangePlan plan, @Nullable Reservation memory) {
     KeyValueStore store = Visit.store(caller, Action.READ_KEYS, plan.range());
     return whenReadable(caller, store, plan)
-        .thenCompose(consistency -> read(caller, store, plan, consistency));
+        .thenCompose(consistency -> result(caller, store, plan, consistency, memory));
   }
 
   /** Returns the consistency with which to read, once a read may begin. */
@@ -69,18 +120,40 @@ final class RangeReads {
         : LINEARIZABLE;
   }
 
-  private CompletableFuture<RangeResponse> read(
-      Admission.Granted caller, KeyValueStore store, RangePlan plan, ReadConsistency consistency) {
+  private CompletableFuture<RangeResult> result(
+      Admission.Granted caller,
+      KeyValueStore store,
+      RangePlan plan,
+      ReadConsistency consistency,
+      @Nullable Reservation memory) {
     long revision = plan.request().getRevision();
     Key sole = probe(caller, plan);
     if (sole != null) {
-      return (revision == 0
-              ? store.get(sole, consistency)
-              : store.getAt(sole, Heads.ours(revision), consistency))
-          .thenApply(reply -> response(heads.of(caller, KeyRange.of(sole)), plan, sole, reply));
+      Supplier<CompletableFuture<RangeResult>> get =
+          () ->
+              (revision == 0
+                      ? store.get(sole, consistency)
+                      : store.getAt(sole, Heads.ours(revision), consistency))
+                  .thenApply(reply -> result(heads.of(caller, KeyRange.of(sole)), plan, sole, reply));
+      return memory == null ? get.get() : memory.read(get, RangeResult::bytes).thenApply(Answer::granted);
     }
-    return scan(store, query(plan, consistency, BYTES_MAX))
-        .thenApply(page -> response(heads.of(caller, plan.range()), plan, page));
+    long room = plan.request().getLimit() > 0 ? budget.pageBytes() : budget.largestBytes();
+    PageQuery query = query(plan, consistency, plan.needsAll() ? Long.MAX_VALUE : room);
+    Function<PageReply.Page, RangeResult> result = page -> result(heads.of(caller, plan.range()), plan, page);
+    return memory == null
+        ? scan(store, query).thenApply(result)
+        : scan(store, query, result, RangeResult::bytes, memory);
+  }
+
+  /** Scans, and reserves the memory for the result. */
+  private <T> CompletableFuture<T> scan(
+      KeyValueStore store,
+      PageQuery query,
+      Function<PageReply.Page, T> result,
+      ToLongFunction<T> size,
+      Reservation memory) {
+    return new ReservedScan<>(page -> scan(store, page), query, result, size, memory, budget.pageBytes())
+        .run(hasShards.getAsBoolean());
   }
 
   /** Returns the key whose read answers the request; null if a scan must answer it. */
@@ -98,13 +171,14 @@ final class RangeReads {
   }
 
   /**
-   * Sends a range in parts. It may have any size, and all parts are of one revision: the keys are
-   * read at once, but their values are not copied.
+   * Sends a range in parts. It may have any size, and all parts are of one revision. The keys are
+   * read in pages, so that a slow client holds only one page.
    */
   void send(RangeRequest request, StreamObserver<RangeStreamResponse> observer) {
     ServerCallStreamObserver<RangeStreamResponse> client =
         (ServerCallStreamObserver<RangeStreamResponse>) observer;
     RangeStream stream = new RangeStream(client, scans, !request.getKeysOnly());
+    Reservation memory = CallMemory.RESERVATION.get();
     client.setOnCancelHandler(() -> {}); // otherwise parts for cancelled calls throw
     client.setOnReadyHandler(stream::ready);
     Visit.CURRENT
@@ -112,7 +186,7 @@ final class RangeReads {
         .enter(
             caller -> {
               var _ =
-                  Answer.begun(() -> start(stream, caller, RangePlan.of(request)))
+                  Answer.begun(() -> start(stream, caller, RangePlan.of(request), memory))
                       .exceptionally(
                           fault -> {
                             client.onError(Answer.statusOf(fault).asRuntimeException());
@@ -123,29 +197,63 @@ final class RangeReads {
   }
 
   private CompletableFuture<Void> start(
-      RangeStream stream, Admission.Granted caller, RangePlan plan) {
+      RangeStream stream, Admission.Granted caller, RangePlan plan, Reservation memory) {
     if (plan.needsAll()) { // as in etcd; clients then ask for the whole response
       throw new EtcdFault(
           Status.UNIMPLEMENTED.withDescription(
               "etcdserver: a range in parts can only be sorted by its keys, and not be filtered"));
     }
-    if (plan.request().getRevision() == EMPTY || plan.range().isEmpty()) {
-      return read(caller, plan).thenAccept(nothing -> stream.start(List.of(), nothing));
+    if (plan.request().getRevision() == EMPTY || plan.range().isEmpty() || plan.request().getCountOnly()) {
+      return read(caller, plan).thenCompose(nothing -> stream.send(List.of(), nothing));
     }
     KeyValueStore store = Visit.store(caller, Action.READ_KEYS, plan.range());
     return whenReadable(caller, store, plan)
-        .thenCompose(consistency -> scan(store, query(plan, consistency, Long.MAX_VALUE)))
-        .thenAccept(
-            page -> {
-              boolean counts = plan.request().getCountOnly();
-              stream.start(
-                  counts ? List.of() : page.entries(),
-                  RangeResponse.newBuilder()
-                      .setHeader(heads.of(caller, plan.range()).at(page.currentRevision()))
-                      .setMore(page.hasMore() && !counts)
-                      .setCount(plan.counts() ? page.total() : page.entries().size())
-                      .build());
-            });
+        .thenCompose(
+            consistency ->
+                new Pages(stream, caller, plan, memory).send(query(plan, consistency, budget.pageBytes() / 4)));
+  }
+
+  /** The pages of a range that is sent in parts. One page is read after the other has been sent. */
+  private final class Pages {
+    private final RangeStream stream;
+    private final Admission.Granted caller;
+    private final RangePlan plan;
+    private final Reservation memory;
+    private final RangeResponse.Builder end = RangeResponse.newBuilder();
+    private long sent;
+
+    Pages(RangeStream stream, Admission.Granted caller, RangePlan plan, Reservation memory) {
+      this.stream = stream;
+      this.caller = caller;
+      this.plan = plan;
+      this.memory = memory;
+    }
+
+    CompletableFuture<Void> send(PageQuery query) {
+      boolean withValues = !plan.request().getKeysOnly();
+      return scan(caller.store(), query, page -> page, page -> AnswerBudget.bytesOf(page.entries(), withValues), memory)
+          .thenCompose(page -> send(query, page));
+    }
+
+    private CompletableFuture<Void> send(PageQuery query, PageReply.Page page) {
+      if (sent == 0) {
+        end.setHeader(heads.of(caller, plan.range()).at(page.currentRevision())).setCount(page.total());
+      }
+      sent += page.entries().size();
+      if (!page.hasMore() || sent >= plan.limit()) {
+        end.setMore(page.hasMore()).setCount(plan.counts() ? end.getCount() : sent);
+        return stream.send(page.entries(), end.build());
+      }
+      PageQuery next =
+          new PageQuery(
+              query.rangesAfter(page.entries().getLast().key()),
+              page.storeRevision(),
+              query.reverse(),
+              (int) Math.min(query.limit(), plan.limit() - sent),
+              query.valueBytes(),
+              query.consistency());
+      return stream.send(page.entries(), null).thenCompose(_ -> send(next));
+    }
   }
 
   private CompletableFuture<PageReply.Page> scan(KeyValueStore store, PageQuery query) {
@@ -159,42 +267,45 @@ final class RangeReads {
                 });
   }
 
-  private static PageQuery query(RangePlan plan, ReadConsistency consistency, long valueBytes) {
+  /** Returns the query for a response of at most this size; {@code Long.MAX_VALUE} for all keys. */
+  private static PageQuery query(RangePlan plan, ReadConsistency consistency, long bytes) {
+    int keys =
+        bytes == Long.MAX_VALUE
+            ? Integer.MAX_VALUE
+            : Math.clamp(bytes / AnswerBudget.KEY_BYTES, 1, AnswerBudget.KEYS_MAX);
     KeyRange range = plan.range();
     long asked = plan.request().getRevision();
     return new PageQuery(
         range.isEmpty() ? List.of() : List.of(range),
         asked == 0 ? 0 : Heads.ours(asked),
         plan.reverse(),
-        plan.limit(),
-        plan.request().getKeysOnly() ? Long.MAX_VALUE : valueBytes,
+        Math.min(plan.limit(), keys),
+        plan.request().getKeysOnly() ? Long.MAX_VALUE : bytes,
         consistency,
         plan.counts());
   }
 
-  private static RangeResponse response(Heads heads, RangePlan plan, Key key, ReadReply reply) {
+  private RangeResult result(Heads heads, RangePlan plan, Key key, ReadReply reply) {
     return switch (reply) {
       case ReadReply.Found(var versioned, long revision) ->
-          plan.response(
+          plan.result(
               heads.at(revision),
               plan.range().isEmpty() ? List.of() : List.of(new KeyEntry(key, versioned)),
               false,
-              plan.range().isEmpty() ? 0 : 1);
+              plan.range().isEmpty() ? 0 : 1, budget);
       case ReadReply.NotFound(long revision) ->
-          plan.response(heads.at(revision), List.of(), false, 0);
+          plan.result(heads.at(revision), List.of(), false, 0, budget);
       case ReadFailure failure -> throw new EtcdFault(Faults.of(failure));
     };
   }
 
-  private static RangeResponse response(Heads heads, RangePlan plan, PageReply.Page page) {
-    if (page.hasMore() && page.entries().size() < plan.limit()) {
-      throw new EtcdFault(
-          Status.RESOURCE_EXHAUSTED.withDescription(
-              "etcdserver: the range has more than "
-                  + BYTES_MAX
-                  + " bytes; ask for it in parts, with a limit"));
+  private RangeResult result(Heads heads, RangePlan plan, PageReply.Page page) {
+    if (page.hasMore() && plan.limit() == Integer.MAX_VALUE) {
+      throw tooLarge();
     }
-    return plan.response(
-        heads.at(page.currentRevision()), page.entries(), page.hasMore(), page.total());
+    RangeResult result =
+        plan.result(heads.at(page.currentRevision()), page.entries(), page.hasMore(), page.total(), budget);
+    checkSize(result.bytes(), result.entries().size());
+    return result;
   }
 }

@@ -6,6 +6,7 @@ import io.raftkv.protocol.etcd.KeyValue;
 import io.raftkv.protocol.etcd.RangeResponse;
 import io.raftkv.protocol.etcd.RangeStreamResponse;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +22,7 @@ final class RangeStream {
   private List<KeyEntry> entries = List.of();
   private int sent;
   private @Nullable RangeResponse end;
+  private @Nullable CompletableFuture<Void> pageSent; // null between pages
 
   /**
    * Creates a stream, which sends nothing before its start.
@@ -35,26 +37,36 @@ final class RangeStream {
   }
 
   /**
-   * Begins to send.
+   * Sends a page. The result completes once its last part is on its way.
    *
-   * @param range the keys, all read at one revision
-   * @param last what the last part has beside its keys
+   * @param last what the last part has beside its keys; null if another page follows
    */
-  void start(List<KeyEntry> range, RangeResponse last) {
+  CompletableFuture<Void> send(List<KeyEntry> page, @Nullable RangeResponse last) {
+    CompletableFuture<Void> result = new CompletableFuture<>();
     synchronized (this) {
-      entries = range;
+      entries = page;
+      sent = 0;
       end = last;
+      pageSent = result;
     }
     ready();
+    return result;
   }
 
   /** Sends more, since the client has read most of what was sent. */
   void ready() {
-    scans.execute(this::send);
+    scans.execute(
+        () -> {
+          CompletableFuture<Void> ended = sendParts();
+          if (ended != null) {
+            ended.complete(null);
+          }
+        });
   }
 
-  private synchronized void send() {
-    while (end != null && client.isReady()) {
+  /** Sends what the client can take. Returns the result of a page that has ended, or null. */
+  private synchronized @Nullable CompletableFuture<Void> sendParts() {
+    while (pageSent != null && client.isReady()) {
       RangeResponse.Builder part = RangeResponse.newBuilder();
       for (int bytes = 0; sent < entries.size() && bytes < PART_BYTES; sent++) {
         KeyValue next = Messages.keyValue(entries.get(sent), withValues);
@@ -62,14 +74,20 @@ final class RangeStream {
         bytes += next.getSerializedSize();
       }
       boolean isLast = sent == entries.size();
-      if (isLast) {
+      if (isLast && end != null) {
         part.mergeFrom(end);
-        end = null;
       }
       client.onNext(RangeStreamResponse.newBuilder().setRangeResponse(part).build());
       if (isLast) {
-        client.onCompleted();
+        if (end != null) {
+          client.onCompleted();
+        }
+        CompletableFuture<Void> ended = pageSent;
+        pageSent = null;
+        entries = List.of();
+        return ended;
       }
     }
+    return null;
   }
 }

@@ -32,7 +32,7 @@ final class TxnRequests {
 
   private TxnRequests() {}
 
-  /** Returns the transaction for a request, or throws if the request is not valid. */
+  /** Returns the transaction for a request, without a limit for its reads; throws if not valid. */
   static OrderedTransaction of(TxnRequest request) {
     int most =
         Math.max(
@@ -49,7 +49,7 @@ final class TxnRequests {
         conditions,
         operations(request.getSuccessList()),
         operations(request.getFailureList()),
-        RangeReads.BYTES_MAX);
+        Long.MAX_VALUE);
   }
 
   private static List<Operation> operations(List<RequestOp> requests) {

@@ -1,5 +1,7 @@
 package io.raftkv.adapters.grpc.etcd;
 
+import io.raftkv.application.api.AnswerBudget;
+import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.OrderedTxnReply.Chosen;
 import io.raftkv.application.api.OrderedTxnReply.Result;
 import io.raftkv.domain.state.KeyEntry;
@@ -8,43 +10,79 @@ import io.raftkv.protocol.etcd.DeleteRangeResponse;
 import io.raftkv.protocol.etcd.PutRequest;
 import io.raftkv.protocol.etcd.PutResponse;
 import io.raftkv.protocol.etcd.RangeRequest;
-import io.raftkv.protocol.etcd.RangeResponse;
 import io.raftkv.protocol.etcd.RequestOp;
 import io.raftkv.protocol.etcd.ResponseHeader;
 import io.raftkv.protocol.etcd.ResponseOp;
 import io.raftkv.protocol.etcd.TxnRequest;
 import io.raftkv.protocol.etcd.TxnResponse;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Makes the response of one transaction from its results. */
+/**
+ * The response of one transaction. Its size is known before it is built: the constructor selects
+ * the keys, and leaves the messages to {@link #build}.
+ */
 final class TxnResponses {
-  private final Map<RangeRequest, RangeResponse> past;
+  private final Map<RangeRequest, RangeResult> past;
+  private final AnswerBudget budget;
+  private final Supplier<TxnResponse> whole;
+  private long bytes;
+  private long keys;
   private final long revision;
   private boolean changed; // by the operations so far
 
   /**
    * Creates the response of a transaction.
    *
-   * @param past the responses for ranges at past revisions
-   * @param revision our revision after the transaction
+   * @param past the results for ranges at past revisions
    */
-  TxnResponses(Map<RangeRequest, RangeResponse> past, long revision) {
+  TxnResponses(
+      TxnRequest request,
+      OrderedTxnReply.Done done,
+      ResponseHeader header,
+      Map<RangeRequest, RangeResult> past,
+      AnswerBudget budget) {
     this.past = past;
-    this.revision = revision;
+    this.budget = budget;
+    this.revision = done.revision();
+    this.whole = of(request, done.chosen(), header);
   }
 
-  TxnResponse of(TxnRequest request, Chosen chosen, ResponseHeader header) {
-    TxnResponse.Builder response =
-        TxnResponse.newBuilder().setHeader(header).setSucceeded(chosen.succeeded());
+  /** Returns the memory that the response takes at most. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** Returns the number of keys in the response. */
+  long keys() {
+    return keys;
+  }
+
+  TxnResponse build() {
+    return whole.get();
+  }
+
+  private Supplier<TxnResponse> of(TxnRequest request, Chosen chosen, ResponseHeader header) {
     Iterator<Result> results = chosen.results().iterator();
+    boolean succeeded = chosen.succeeded();
     boolean changes = changes(chosen);
-    for (RequestOp part :
-        chosen.succeeded() ? request.getSuccessList() : request.getFailureList()) {
-      response.addResponses(part(part, results.next(), changes));
+    List<Consumer<ResponseOp.Builder>> parts = new ArrayList<>();
+    for (RequestOp part : succeeded ? request.getSuccessList() : request.getFailureList()) {
+      parts.add(part(part, results.next(), changes));
     }
-    return response.build();
+    return () -> {
+      TxnResponse.Builder response = TxnResponse.newBuilder().setHeader(header).setSucceeded(succeeded);
+      for (Consumer<ResponseOp.Builder> part : parts) {
+        ResponseOp.Builder operation = ResponseOp.newBuilder();
+        part.accept(operation);
+        response.addResponses(operation);
+      }
+      return response.build();
+    };
   }
 
   /** Returns whether the transaction created a revision. */
@@ -54,27 +92,24 @@ final class TxnResponses {
             result ->
                 switch (result) {
                   case Result.Written _ -> true;
-                  case Result.Deleted(long keys) -> keys > 0;
+                  case Result.Deleted(long deleted) -> deleted > 0;
                   case Result.Read _ -> false;
                   case Result.Nested(Chosen inner) -> changes(inner);
                 });
   }
 
-  private ResponseOp part(RequestOp request, Result result, boolean changes) {
-    ResponseOp.Builder response = ResponseOp.newBuilder();
-    switch (request.getRequestCase()) {
-      case REQUEST_RANGE ->
-          response.setResponseRange(range(request.getRequestRange(), result, changes));
-      case REQUEST_PUT -> response.setResponsePut(put(request.getRequestPut(), result, changes));
-      case REQUEST_DELETE_RANGE ->
-          response.setResponseDeleteRange(
-              deleted(request.getRequestDeleteRange(), result, changes));
-      case REQUEST_TXN ->
-          response.setResponseTxn(
-              of(request.getRequestTxn(), nested(result), ResponseHeader.getDefaultInstance()));
+  private Consumer<ResponseOp.Builder> part(RequestOp request, Result result, boolean changes) {
+    return switch (request.getRequestCase()) {
+      case REQUEST_RANGE -> range(request.getRequestRange(), result, changes);
+      case REQUEST_PUT -> put(request.getRequestPut(), result, changes);
+      case REQUEST_DELETE_RANGE -> deleted(request.getRequestDeleteRange(), result, changes);
+      case REQUEST_TXN -> {
+        Supplier<TxnResponse> inner =
+            of(request.getRequestTxn(), nested(result), ResponseHeader.getDefaultInstance());
+        yield response -> response.setResponseTxn(inner.get());
+      }
       case REQUEST_NOT_SET -> throw new IllegalStateException("refused before");
-    }
-    return response.build();
+    };
   }
 
   /** Returns the header of a part, which has only the revision that the part has seen. */
@@ -83,39 +118,51 @@ final class TxnResponses {
     return ResponseHeader.newBuilder().setRevision(Heads.shown(seen)).build();
   }
 
-  private RangeResponse range(RangeRequest request, Result result, boolean changes) {
-    RangeResponse read = past.get(request);
-    if (read != null) {
-      return read.toBuilder().setHeader(header(changes)).build();
-    }
-    Result.Read found = (Result.Read) result;
+  private Consumer<ResponseOp.Builder> range(RangeRequest request, Result result, boolean changes) {
+    RangeResult earlier = past.get(request);
+    RangeResult range =
+        earlier == null
+            ? current(request, (Result.Read) result, changes)
+            : earlier.withHeader(header(changes));
+    bytes += range.bytes();
+    keys += range.entries().size();
+    return response -> response.setResponseRange(range.response());
+  }
+
+  private RangeResult current(RangeRequest request, Result.Read found, boolean changes) {
     return RangePlan.of(request)
-        .response(header(changes), found.entries(), found.hasMore(), found.total());
+        .result(header(changes), found.entries(), found.hasMore(), found.total(), budget);
   }
 
-  private PutResponse put(PutRequest request, Result result, boolean changes) {
+  private Consumer<ResponseOp.Builder> put(PutRequest request, Result result, boolean changes) {
     changed = true;
-    PutResponse.Builder response = PutResponse.newBuilder().setHeader(header(changes));
-    if (request.getPrevKv()) {
-      before(result).forEach(entry -> response.setPrevKv(Messages.keyValue(entry, true)));
-    }
-    return response.build();
+    PutResponse.Builder put = PutResponse.newBuilder().setHeader(header(changes));
+    List<KeyEntry> before = request.getPrevKv() ? before(result) : List.of();
+    return response -> {
+      before.forEach(entry -> put.setPrevKv(Messages.keyValue(entry, true)));
+      response.setResponsePut(put);
+    };
   }
 
-  private DeleteRangeResponse deleted(DeleteRangeRequest request, Result result, boolean changes) {
-    DeleteRangeResponse.Builder response = DeleteRangeResponse.newBuilder();
-    if (request.getPrevKv()) {
-      before(result).forEach(entry -> response.addPrevKvs(Messages.keyValue(entry, true)));
-    }
+  private Consumer<ResponseOp.Builder> deleted(DeleteRangeRequest request, Result result, boolean changes) {
+    List<KeyEntry> before = request.getPrevKv() ? before(result) : List.of();
     Result own = request.getPrevKv() ? nested(result).results().getLast() : result;
-    long keys = ((Result.Deleted) own).keys();
-    changed |= keys > 0;
-    return response.setDeleted(keys).setHeader(header(changes)).build();
+    long deleted = ((Result.Deleted) own).keys();
+    changed |= deleted > 0;
+    DeleteRangeResponse.Builder deletion =
+        DeleteRangeResponse.newBuilder().setDeleted(deleted).setHeader(header(changes));
+    return response -> {
+      before.forEach(entry -> deletion.addPrevKvs(Messages.keyValue(entry, true)));
+      response.setResponseDeleteRange(deletion);
+    };
   }
 
-  /** Returns the keys that were read before a write replaced them. */
-  private static List<KeyEntry> before(Result result) {
-    return ((Result.Read) nested(result).results().getFirst()).entries();
+  /** Returns the keys that were read before a write replaced them, and counts them. */
+  private List<KeyEntry> before(Result result) {
+    List<KeyEntry> entries = ((Result.Read) nested(result).results().getFirst()).entries();
+    bytes += AnswerBudget.bytesOf(entries, true);
+    keys += entries.size();
+    return entries;
   }
 
   private static Chosen nested(Result result) {

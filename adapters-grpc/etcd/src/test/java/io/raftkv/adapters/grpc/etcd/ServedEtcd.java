@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 /** An endpoint on a free loopback port, with the real use cases, and a client of the endpoint. */
 final class ServedEtcd implements AutoCloseable {
   final ScriptedCluster cluster = new ScriptedCluster();
+  final AnswerBudget answers;
   final LiveStore live;
   final ScriptedLog log;
 
@@ -56,6 +57,13 @@ final class ServedEtcd implements AutoCloseable {
    * @param locked whether callers need credentials
    */
   ServedEtcd(boolean locked, @Nullable GrpcTls tls) throws IOException {
+    this(locked, tls, new AnswerBudget(64 << 20, 256 << 20), new Retention(1_000, 1 << 26));
+  }
+
+  /** Starts an endpoint with this memory for answers and for history. */
+  ServedEtcd(boolean locked, @Nullable GrpcTls tls, AnswerBudget answers, Retention retention)
+      throws IOException {
+    this.answers = answers;
     InstantSource clock = InstantSource.system();
     AtomicReference<ScriptedLog> made = new AtomicReference<>();
     live =
@@ -66,7 +74,7 @@ final class ServedEtcd implements AutoCloseable {
               return scripted;
             },
             () -> barrier.reach(),
-            new Retention(1_000, 1 << 26),
+            retention,
             clock);
     log = Objects.requireNonNull(made.get());
     if (locked) {
@@ -85,7 +93,7 @@ final class ServedEtcd implements AutoCloseable {
             cluster,
             Shards.ALONE,
             new Deadlines(clock),
-            SlowRequests.NONE);
+            SlowRequests.NONE, answers);
     endpoint =
         EtcdEndpoint.start(
             new EtcdOptions("127.0.0.1", 0, 20, tls, true),

@@ -1,0 +1,47 @@
+package io.raftkv.adapters.http.call;
+
+import io.raftkv.adapters.http.message.Json;
+import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.application.problem.Problems;
+import java.util.Optional;
+
+/** The responses that may be long, and so need memory from the node's budget for answers. */
+public final class LongResponses {
+  private LongResponses() {}
+
+  /**
+   * Answers 200 with a JSON object.
+   *
+   * @param bytes the approximate length of the JSON
+   * @throws RequestFault 503 if that is more than the call has reserved, and the memory is taken
+   */
+  public static void json(Call call, long bytes, Json.Fields fields) {
+    reserve(call, bytes);
+    call.send(200, Call.JSON, Json.object(Math.toIntExact(bytes), fields));
+  }
+
+  /** Answers 200 with a JSON array in the same way. The callback writes its elements. */
+  public static void jsonArray(Call call, long bytes, Json.Fields elements) {
+    reserve(call, bytes);
+    call.send(200, Call.JSON, Json.array(Math.toIntExact(bytes), elements));
+  }
+
+  private static void reserve(Call call, long bytes) {
+    if (!call.reservation().tryReserve(bytes)) {
+      throw noMemory();
+    }
+  }
+
+  /**
+   * Returns the reply of a read or write that went through {@link Call#reservation}.
+   *
+   * @throws RequestFault 503 if the request was refused
+   */
+  public static <T> T granted(Optional<T> reply) {
+    return reply.orElseThrow(LongResponses::noMemory);
+  }
+
+  private static RequestFault noMemory() {
+    return RequestFault.of(Problems.noMemoryForAnswer());
+  }
+}

@@ -1,0 +1,97 @@
+package io.raftkv.application.service;
+
+import io.raftkv.application.api.OrderedTransaction;
+import io.raftkv.application.api.OrderedTxnReply;
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Transaction;
+import io.raftkv.application.api.TxnReply;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.command.Branches;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.state.Retries;
+import io.raftkv.domain.state.StateMachine;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The run of one transaction that goes through the log, from its check to its results. */
+record TxnWrites(
+    ReplicatedStore store,
+    StateMachine state,
+    RequestCounts counts,
+    @Nullable Authority authority,
+    @Nullable RequestId id) {
+
+  private ReadPreview preview() {
+    return new ReadPreview(
+        store,
+        state,
+        () -> id != null && state.recall(Retries.clientOf(authority, id), id.sequence()) != null);
+  }
+
+  CompletableFuture<TxnReply> run(Transaction transaction) {
+    if (transaction.readKeysAtMost() == 0) {
+      return submit(transaction, new TxnReads(state, transaction::reads));
+    }
+    return preview()
+        .objection(transaction)
+        .thenCompose(
+            why -> {
+              TxnReads reads = new TxnReads(state, transaction::reads);
+              return why.isPresent()
+                  ? CompletableFuture.completedFuture(new TxnReply.Failed(why.get()))
+                  : reads.keepingHistory(() -> submit(transaction, reads));
+            });
+  }
+
+  private CompletableFuture<TxnReply> submit(Transaction transaction, TxnReads reads) {
+    Command.Txn command = reads.namedIn(transaction.command());
+    return store
+        .submit(command, id)
+        .thenCompose(
+            reply -> {
+              if (reply instanceof WriteReply.Applied(Outcome.TxnApplied applied)) {
+                counts.add(applied.succeeded() ? command.then() : command.otherwise());
+                TxnResults results = new TxnResults(transaction, applied);
+                counts.gets.add(results.reads());
+                return results.reads() == 0
+                    ? CompletableFuture.completedFuture(results.reply(null))
+                    : store
+                        .whenReadable(ReadConsistency.LINEARIZABLE)
+                        .thenApply(reached -> results.reply(reads, reached));
+              }
+              return CompletableFuture.completedFuture(new TxnReply.Failed(reply));
+            });
+  }
+
+  CompletableFuture<OrderedTxnReply> run(OrderedTransaction transaction) {
+    if (transaction.readKeysAtMost() == 0) {
+      return submit(transaction, new TxnReads(state, transaction::reads));
+    }
+    return preview()
+        .objection(transaction)
+        .thenCompose(
+            why -> {
+              TxnReads reads = new TxnReads(state, transaction::reads);
+              return why.isPresent()
+                  ? CompletableFuture.completedFuture(new OrderedTxnReply.Failed(why.get()))
+                  : reads.keepingHistory(() -> submit(transaction, reads));
+            });
+  }
+
+  private CompletableFuture<OrderedTxnReply> submit(OrderedTransaction transaction, TxnReads reads) {
+    Branches branches = reads.namedIn(OrderedPlan.branches(transaction));
+    return store
+        .submit(new Command.OrderedTxn(branches, OrderedTransaction.KEYS_MAX), id)
+        .thenCompose(
+            reply -> {
+              if (reply instanceof WriteReply.Applied(Outcome.OrderedTxnApplied applied)) {
+                counts.add(branches, applied);
+                return OrderedResults.reply(store, reads, transaction, applied);
+              }
+              return CompletableFuture.completedFuture(new OrderedTxnReply.Failed(reply));
+            });
+  }
+}
