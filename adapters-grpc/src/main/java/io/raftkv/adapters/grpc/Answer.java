@@ -57,7 +57,8 @@ final class Answer<R> {
   <T> void respondGranted(CompletableFuture<Optional<T>> reply, Function<T, R> response) {
     respond(
         reply,
-        granted -> response.apply(granted.orElseThrow(() -> new CallFault(Problems.noMemoryForAnswer()))));
+        granted ->
+            response.apply(granted.orElseThrow(() -> new CallFault(Problems.noMemoryForAnswer()))));
   }
 
   /** Waits for the reply, and makes the response on another thread because that may take long. */
@@ -76,8 +77,12 @@ final class Answer<R> {
     boolean withValues = query.valueBytes() < Long.MAX_VALUE;
     respondGranted(
         reservation.read(
-            () -> CompletableFuture.runAsync(() -> {}, executor).thenCompose(_ -> store.scan(query)),
-            reply -> reply instanceof PageReply.Page page ? AnswerBudget.bytesOf(page.entries(), withValues) : 0),
+            () ->
+                CompletableFuture.runAsync(() -> {}, executor).thenCompose(_ -> store.scan(query)),
+            reply ->
+                reply instanceof PageReply.Page page
+                    ? AnswerBudget.bytesOf(page.entries(), withValues)
+                    : 0),
         reply -> response.apply(found(reply)));
   }
 

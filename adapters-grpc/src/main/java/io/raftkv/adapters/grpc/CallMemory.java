@@ -42,7 +42,9 @@ public final class CallMemory implements ServerInterceptor {
    * @param errors translates the problem of a refused call
    */
   public CallMemory(
-      AnswerBudget budget, ServerSockets sockets, Function<Problem, StatusRuntimeException> errors) {
+      AnswerBudget budget,
+      ServerSockets sockets,
+      Function<Problem, StatusRuntimeException> errors) {
     this.budget = budget;
     this.sockets = sockets;
     this.errors = errors;
@@ -109,8 +111,8 @@ public final class CallMemory implements ServerInterceptor {
       isAnswered = true;
       if (isGone) {
         reservation.close();
-      }
-      if (isRefused) {
+        super.close(Status.CANCELLED, trailers); // gRPC logs a success without a message as a fault
+      } else if (isRefused) {
         StatusRuntimeException error = errors.apply(Problems.noMemoryForAnswer());
         super.close(error.getStatus(), Objects.requireNonNullElse(error.getTrailers(), trailers));
       } else {

@@ -84,7 +84,10 @@ final class KvService extends KVGrpc.KVImplBase {
           ReadConsistency consistency = KvMessages.consistency(request.getConsistency());
           long revision = KvMessages.revision(request.getRevision());
           answer.read(
-              () -> revision == 0 ? store.get(key, consistency) : store.getAt(key, revision, consistency),
+              () ->
+                  revision == 0
+                      ? store.get(key, consistency)
+                      : store.getAt(key, revision, consistency),
               reply -> getResponse(key, reply));
         });
   }
@@ -197,10 +200,12 @@ final class KvService extends KVGrpc.KVImplBase {
           RangeDeletion deletion = RangeDeletionMessages.deletion(request, messages);
           RequestId id = KvMessages.id(request.getRequestId());
           answer.respondGranted(
-              answer.reservation().write(
-                  request.getPrevious() ? Long.MAX_VALUE : 0,
-                  () -> store.deleteRange(deletion, id),
-                  AnswerSizes::of),
+              answer
+                  .reservation()
+                  .write(
+                      request.getPrevious() ? Long.MAX_VALUE : 0,
+                      () -> store.deleteRange(deletion, id),
+                      AnswerSizes::of),
               reply -> RangeDeletionMessages.response(reply, messages));
         });
   }
@@ -232,10 +237,12 @@ final class KvService extends KVGrpc.KVImplBase {
           Transaction transaction = txnMessages.transaction(request);
           RequestId id = KvMessages.id(request.getRequestId());
           answer.respondGranted(
-              answer.reservation().write(
-                  transaction.readKeysAtMost(),
-                  () -> store.txn(transaction, id),
-                  reply -> AnswerSizes.of(transaction, reply)),
+              answer
+                  .reservation()
+                  .write(
+                      transaction.readKeysAtMost(),
+                      () -> store.txn(transaction, id),
+                      reply -> AnswerSizes.of(transaction, reply)),
               reply -> txnMessages.response(transaction, reply));
         });
   }
@@ -250,7 +257,9 @@ final class KvService extends KVGrpc.KVImplBase {
           OrderedTransaction transaction = orderedMessages.transaction(request.getTxn());
           RequestId id = KvMessages.id(request.getRequestId());
           answer.respondGranted(
-              answer.reservation().run(transaction, () -> store.txn(transaction, id), AnswerSizes::of),
+              answer
+                  .reservation()
+                  .run(transaction, () -> store.txn(transaction, id), AnswerSizes::of),
               reply -> orderedMessages.response(transaction, reply));
         });
   }

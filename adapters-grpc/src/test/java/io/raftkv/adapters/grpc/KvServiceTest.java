@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
+import io.raftkv.application.api.Reservation;
 import io.raftkv.protocol.v1.Comparison;
 import io.raftkv.protocol.v1.DeleteRequest;
 import io.raftkv.protocol.v1.GetRequest;
@@ -331,5 +332,20 @@ final class KvServiceTest {
       many.addThen(putOf("k" + i, ""));
     }
     assertEquals("INVALID_ARGUMENT too_many_operations", codes(() -> client.txn(many.build())));
+  }
+
+  @Test
+  void largeValueNeedsTheBudgetThatAllApisShare() {
+    put("large", "x".repeat(500_000));
+    put("small", "x");
+    GetRequest large = GetRequest.newBuilder().setKey(bytes("large")).build();
+    try (Reservation other = served.answers.open(() -> {})) {
+      other.force(served.answers.limitBytes());
+      assertEquals("UNAVAILABLE overloaded", codes(() -> client.get(large)));
+      assertEquals(
+          bytes("x"),
+          client.get(large.toBuilder().setKey(bytes("small")).build()).getKv().getValue());
+    }
+    assertEquals(500_000, client.get(large).getKv().getValue().size());
   }
 }

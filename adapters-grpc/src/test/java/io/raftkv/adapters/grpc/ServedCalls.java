@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeCondition;
@@ -30,7 +31,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +47,13 @@ final class ServedCalls implements AutoCloseable {
   final ScriptedCluster cluster = new ScriptedCluster();
   final Queue<String> observed = new ConcurrentLinkedQueue<>();
   final ScriptedShards shards = new ScriptedShards();
-  final AnswerBudget answers = new AnswerBudget(16 << 20, 16 << 20);
+  final AnswerBudget answers =
+      new AnswerBudget(
+          16 << 20,
+          16 << 20,
+          Duration.ofMillis(200),
+          System::nanoTime,
+          CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS));
   final LiveStore live;
   final ScriptedLog log;
   final GrpcEndpoint endpoint;
@@ -89,7 +98,7 @@ final class ServedCalls implements AutoCloseable {
                 shards,
                 new Deadlines(clock),
                 SlowRequests.NONE,
-answers),
+                answers),
             (method, code, nanos) -> observed.add(method + " " + code),
             Runnable::run);
     channel = NettyChannelBuilder.forAddress(endpoint.address()).usePlaintext().build();

@@ -66,7 +66,7 @@ public final class HttpProbe implements AutoCloseable {
         new Dispatcher(
             new Routes().add(route),
             new Entrance(new UnusedAccess(), RateLimiter.NONE),
- new AnswerBudget(1 << 20, 1 << 20),
+            new AnswerBudget(1 << 20, 1 << 20),
             options,
             ids,
             call -> {},

@@ -6,6 +6,7 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.adapters.http.routes.AllRoutes;
 import io.raftkv.application.api.Alarm;
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeInspection;
@@ -193,7 +194,7 @@ public final class ServedStore implements AutoCloseable {
             shards,
             new Deadlines(clock),
             SlowRequests.NONE,
-answers);
+            answers);
     endpoint =
         HttpEndpoint.start(
             options,

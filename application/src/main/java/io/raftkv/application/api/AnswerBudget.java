@@ -47,6 +47,8 @@ public final class AnswerBudget {
   /** The further time for each byte, which demands 4 MB a second. */
   private static final long READ_NANOS_PER_BYTE = 250;
 
+  private static final long READ_NANOS_MAX = Duration.ofSeconds(30).toNanos();
+
   private final Pool small;
   private final Pool large;
   private final long largestBytes;
@@ -241,7 +243,8 @@ public final class AnswerBudget {
   synchronized void startSending(Reservation reservation) {
     reservation.isSending = true;
     reservation.readDeadline =
-        nanos.getAsLong() + READ_NANOS + reservation.bytes * READ_NANOS_PER_BYTE;
+        nanos.getAsLong()
+            + Math.min(READ_NANOS_MAX, READ_NANOS + reservation.bytes * READ_NANOS_PER_BYTE);
   }
 
   synchronized void release(Reservation reservation) {

@@ -80,10 +80,14 @@ public final class Reservation implements AutoCloseable {
     return resize(first) ? made.get() : await(first, budget.deadline(), made);
   }
 
-  /** Runs a transaction as a {@link #read} if it writes nothing, and otherwise as a {@link #write}. */
+  /**
+   * Runs a transaction as a {@link #read} if it writes nothing, and otherwise as a {@link #write}.
+   */
   public <T> CompletableFuture<Optional<T>> run(
       OrderedTransaction transaction, Supplier<CompletableFuture<T>> run, ToLongFunction<T> size) {
-    return transaction.onlyReads() ? read(run, size) : write(transaction.readKeysAtMost(), run, size);
+    return transaction.onlyReads()
+        ? read(run, size)
+        : write(transaction.readKeysAtMost(), run, size);
   }
 
   private <T> CompletableFuture<Optional<T>> written(T reply, long needed) {

@@ -104,7 +104,9 @@ final class OrderedResults {
         .whenReadable(ReadConsistency.LINEARIZABLE) // a follower may lag behind
         .thenCompose(
             reached ->
-                collect(most -> of(transaction, applied, reads.keySpace(reached, created), most, reads)));
+                collect(
+                    most ->
+                        of(transaction, applied, reads.keySpace(reached, created), most, reads)));
   }
 
   /**
@@ -167,7 +169,8 @@ final class OrderedResults {
   private static OrderedTxnReply withoutReads(
       OrderedTransaction transaction, Outcome.OrderedTxnApplied applied) {
     return new OrderedTxnReply.Done(
-        applied.revision(), new OrderedResults(null, applied, 0, Limits.whole(0), false).chosen(transaction));
+        applied.revision(),
+        new OrderedResults(null, applied, 0, Limits.whole(0), false).chosen(transaction));
   }
 
   /**
@@ -243,7 +246,8 @@ final class OrderedResults {
 
   private Result written(Key key, @Nullable Value value) {
     if (isPreview && value != null) {
-      VersionedValue next = VersionedValue.copy(value, 0, 0, 0, Command.NO_DEADLINE, Command.NO_LEASE);
+      VersionedValue next =
+          VersionedValue.copy(value, 0, 0, 0, Command.NO_DEADLINE, Command.NO_LEASE);
       changed.put(key, new Changed(next));
     } else if (keySpace != null) {
       VersionedValue newest = keySpace.newest(key);

@@ -93,7 +93,10 @@ final class ReadPreview {
               return isTooLarge
                   .get()
                   .thenApply(
-                      is -> is && !isRetry.getAsBoolean() ? Optional.of(TOO_LARGE) : Optional.empty());
+                      is ->
+                          is && !isRetry.getAsBoolean()
+                              ? Optional.of(TOO_LARGE)
+                              : Optional.empty());
             });
   }
 
@@ -116,7 +119,9 @@ final class ReadPreview {
     KeySpace keys = state.keySpace();
     List<Branches.Condition> conditions =
         transaction.comparisons().stream()
-            .map(one -> new Branches.Condition(KeyRange.of(one.key()), one.relation(), one.operand()))
+            .map(
+                one ->
+                    new Branches.Condition(KeyRange.of(one.key()), one.relation(), one.operand()))
             .toList();
     Branches choice = new Branches(conditions, List.of(), List.of());
     List<Transaction.Operation> chosen =

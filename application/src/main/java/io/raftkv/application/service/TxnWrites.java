@@ -81,7 +81,8 @@ record TxnWrites(
             });
   }
 
-  private CompletableFuture<OrderedTxnReply> submit(OrderedTransaction transaction, TxnReads reads) {
+  private CompletableFuture<OrderedTxnReply> submit(
+      OrderedTransaction transaction, TxnReads reads) {
     Branches branches = reads.namedIn(OrderedPlan.branches(transaction));
     return store
         .submit(new Command.OrderedTxn(branches, OrderedTransaction.KEYS_MAX), id)

@@ -46,7 +46,8 @@ public final class Reception {
     LocalPlace place = new LocalPlace(groups, visit.shard(), group);
     return switch (visit.question()) {
       case Visit.Request(Sender sender, StoreCall.RunOrdered(var txn, var id), long nextAttempt) ->
-          place.write(sender, new StoreCall.RunOrdered(txn.readingAtMost(READ_BYTES_MAX), id), nextAttempt);
+          place.write(
+              sender, new StoreCall.RunOrdered(txn.readingAtMost(READ_BYTES_MAX), id), nextAttempt);
       case Visit.Request(Sender sender, StoreCall.Write call, long nextAttempt) ->
           place.write(sender, call, nextAttempt);
       case Visit.Request(Sender sender, StoreCall.Read call, _) -> place.read(sender, call);

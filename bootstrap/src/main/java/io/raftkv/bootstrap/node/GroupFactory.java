@@ -146,7 +146,9 @@ final class GroupFactory implements AutoCloseable {
     Retention whole = retention();
     long parts = 1L + shards;
     return new Group(
-        options(new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts), Math.min(configuration.value(WalSettings.BATCH_BYTES), SHARD_BATCH_BYTES)),
+        options(
+            new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts),
+            Math.min(configuration.value(WalSettings.BATCH_BYTES), SHARD_BATCH_BYTES)),
         _ -> raft(shard, founders),
         new NoPointReadCache(),
         clock,

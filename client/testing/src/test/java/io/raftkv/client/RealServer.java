@@ -93,7 +93,7 @@ final class RealServer implements AutoCloseable {
             shards,
             new Deadlines(clock),
             SlowRequests.NONE,
-new AnswerBudget(64 << 20, 64 << 20)),
+            new AnswerBudget(64 << 20, 64 << 20)),
         (method, _, _) -> calls.add(port + " " + method),
         Runnable::run);
   }

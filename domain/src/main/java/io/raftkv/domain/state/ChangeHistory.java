@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +26,11 @@ public final class ChangeHistory {
   private volatile long floor;
   private long newest;
   private long count; // of the kept revisions
-  private volatile long bytes;
+  private final AtomicLong bytes = new AtomicLong(); // other threads only read it
 
-  /** The bytes of values that have left the store without a change, by the revision that has them. */
+  /**
+   * The bytes of values that have left the store without a change, by the revision that has them.
+   */
   private final Map<Long, Long> movedBytes = new HashMap<>();
 
   /**
@@ -59,7 +62,7 @@ public final class ChangeHistory {
   void beginAt(long revision) {
     floor = revision; // first, so that a reader that misses a revision sees the floor
     newest = revision;
-    bytes = 0;
+    bytes.set(0);
     movedBytes.clear();
     count = 0;
     all = new Kept(List.of(), revision, new Window(revision >>> CHUNK_BITS, List.of()));
@@ -130,7 +133,7 @@ public final class ChangeHistory {
           "revision " + changes.revision() + " cannot follow " + newest);
     }
     newest = changes.revision();
-    bytes = bytes + changes.approximateBytes();
+    bytes.addAndGet(changes.approximateBytes());
     count++;
     AtomicReferenceArray<@Nullable Changes> chunk = all.window().of(newest);
     if (chunk == null) {
@@ -142,7 +145,7 @@ public final class ChangeHistory {
 
   /** Returns the approximate memory of the changes, in bytes. */
   public long bytes() {
-    return bytes;
+    return bytes.get();
   }
 
   /**
@@ -151,9 +154,9 @@ public final class ChangeHistory {
    */
   void countMoved(VersionedValue version) {
     if (at(version.modRevision()) != null) {
-      long size = version.value().size();
+      long size = Footprint.ofValue(version.value().size());
       movedBytes.merge(version.modRevision(), size, Long::sum);
-      bytes = bytes + size;
+      bytes.addAndGet(size);
       trim();
     }
   }
@@ -161,7 +164,8 @@ public final class ChangeHistory {
   /** Drops the changes that exceed the limits. Apply thread only. */
   void trim() {
     Retention retention = limits.get();
-    while (floor + 1 < newest && (count > retention.revisions() || bytes > retention.bytes())) {
+    while (floor + 1 < newest
+        && (count > retention.revisions() || bytes.get() > retention.bytes())) {
       dropOldest();
     }
   }
@@ -201,7 +205,7 @@ public final class ChangeHistory {
     floor = oldest; // first, so that a reader that misses the changes sees the floor
     if (chunk != null && dropped != null) {
       Long moved = movedBytes.isEmpty() ? null : movedBytes.remove(oldest);
-      bytes = bytes - dropped.approximateBytes() - (moved == null ? 0 : moved);
+      bytes.addAndGet(-dropped.approximateBytes() - (moved == null ? 0 : moved));
       count--;
       chunk.set(slot(oldest), null);
     }

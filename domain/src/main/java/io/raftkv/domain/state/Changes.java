@@ -33,7 +33,7 @@ public record Changes(
     for (KeyChange change : changes) {
       bytes += CHANGE_OVERHEAD_BYTES + change.key().size();
       VersionedValue before = change.before();
-      bytes += before == null ? 0 : before.value().size();
+      bytes += before == null ? 0 : Footprint.ofValue(before.value().size());
     }
     return bytes;
   }

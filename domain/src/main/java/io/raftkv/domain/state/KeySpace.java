@@ -67,7 +67,7 @@ public final class KeySpace {
    * @param by the newer version
    * @param bytes the approximate memory of the superseded version
    */
-  private record Superseded(@Nullable Key removed, VersionedValue by, int bytes) {
+  private record Superseded(@Nullable Key removed, VersionedValue by, long bytes) {
     long sinceRevision() {
       return by.modRevision();
     }
@@ -133,12 +133,13 @@ public final class KeySpace {
     longestKeyBytes = Math.max(longestKeyBytes, key.size());
     VersionedValue previous = versioned.previous();
     if (previous != null || versioned.isTombstone()) {
-      int bytes = VERSION_OVERHEAD_BYTES + (versioned.isTombstone() ? key.size() : 0);
+      long bytes = VERSION_OVERHEAD_BYTES + (versioned.isTombstone() ? key.size() : 0L);
       if (previous != null && !previous.isTombstone()) {
-        bytes += previous.value().size();
+        bytes += Footprint.ofValue(previous.value().size());
       }
       if (replaced != null && replaced != previous && !replaced.isTombstone()) {
-        bytes += replaced.value().size(); // no reader sees this version, but the history holds it
+        // No reader sees this version, but the history holds it.
+        bytes += Footprint.ofValue(replaced.value().size());
       }
       history.add(new Superseded(versioned.isTombstone() ? key : null, versioned, bytes));
       historyBytes += bytes;
@@ -230,7 +231,9 @@ public final class KeySpace {
     compact(publishedRevision, 0, 0);
   }
 
-  /** Drops history beyond the limits, until both that many versions are gone and that much is left. */
+  /**
+   * Drops history beyond the limits, until both that many versions are gone and that much is left.
+   */
   private void compact(long publishedRevision, int versions, long bytesLeft) {
     Retention retention = limits.get();
     long keptFrom = keptFrom(publishedRevision, retention);

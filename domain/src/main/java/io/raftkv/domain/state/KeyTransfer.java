@@ -22,7 +22,12 @@ final class KeyTransfer {
   private final Territory territory;
   private final ChangeListener listener;
 
-  KeyTransfer(KeySpace keySpace, ChangeHistory history, LivingKeys living, Territory territory, ChangeListener listener) {
+  KeyTransfer(
+      KeySpace keySpace,
+      ChangeHistory history,
+      LivingKeys living,
+      Territory territory,
+      ChangeListener listener) {
     this.territory = territory;
     this.keySpace = keySpace;
     this.history = history;
@@ -74,7 +79,8 @@ final class KeyTransfer {
         Math.max(revision, leased.modRevision()),
         LAPSED_MILLIS,
         Command.NO_LEASE,
-        // A revision that this group has not reached would keep all later history from being dropped.
+        // A revision that this group has not reached would keep all later history from being
+        // dropped.
         leased.modRevision() > revision ? null : leased);
   }
 

@@ -80,7 +80,7 @@ final class HistoryBytesTest {
             () -> new Retention(100_000, LIMIT), hash, new Territory(hash), ChangeListener.NONE);
     for (int i = 1; i <= 50; i++) {
       var _ = keys.put(put(Key.of("k" + i), LARGE));
-      keys.endCommand(new LogEntry(i, new CommandBatch(0, List.of())), 0);
+      keys.endCommand(new LogEntry(i, new CommandBatch(0, List.of(put(ONE, 0)))), 0);
     }
     for (int i = 1; i <= 50; i++) {
       keys.transfer().discard(Key.of("k" + i), 50);

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param host the name or address to bind; empty for all of the machine's addresses
  * @param port the port, or 0 for any free port
  * @param maxRequestBytes the longest request body
- * @param maxTransitBytes the memory for the bodies of all requests under way; beyond that, requests get 503
+ * @param maxTransitBytes the memory for the bodies of all requests under way; beyond that, requests
+ *     get 503
  * @param maxKeyBytes the longest key, decoded
  * @param maxConnections the most connections to serve; further clients get only health and metrics
  * @param readTimeout the longest time for a whole request to arrive

@@ -41,7 +41,8 @@ final class ApiKeyRoutes {
     long sum = bytes;
     call.onWorker(
         () ->
-            LongResponses.jsonArray(call, 
+            LongResponses.jsonArray(
+                call,
                 sum,
                 json -> {
                   for (ApiKey key : keys) {

@@ -117,7 +117,8 @@ final class KeyDetailRoutes {
   void version(Call call) {
     Key key = Requests.key(call);
     call.await(
-        call.reservation().read(() -> KeyRoutes.read(call, key), reply -> 2 * AnswerSizes.of(reply)),
+        call.reservation()
+            .read(() -> KeyRoutes.read(call, key), reply -> 2 * AnswerSizes.of(reply)),
         granted -> {
           VersionedValue found = KeyRoutes.found(call, LongResponses.granted(granted));
           if (found == null) {
@@ -136,7 +137,8 @@ final class KeyDetailRoutes {
     String text = PercentDecoding.utf8(bytes);
     String name = key.utf8();
     long value = text != null ? Json.printedBytes(text) : 4L * ((bytes.length + 2) / 3);
-    LongResponses.json(call, 
+    LongResponses.json(
+        call,
         FRAME_BYTES + Json.printedBytes(name) + value,
         json -> {
           json.writeStringField("key", name);

@@ -117,7 +117,8 @@ final class LeaseRoutes {
       names.add(name);
     }
     boolean hasMore = shown.hasMoreKeys() || names.size() < shown.keys().size();
-    LongResponses.json(call, 
+    LongResponses.json(
+        call,
         bytes,
         json -> {
           write(json, shown.lease());
@@ -154,7 +155,8 @@ final class LeaseRoutes {
   }
 
   private static void list(Call call, Leases.Page page, int limit) {
-    LongResponses.json(call, 
+    LongResponses.json(
+        call,
         LEASE_BYTES * (1 + page.leases().size()),
         json -> {
           json.writeArrayFieldStart("leases");

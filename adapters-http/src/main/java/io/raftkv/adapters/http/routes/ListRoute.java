@@ -73,7 +73,10 @@ final class ListRoute {
                 call.reservation()
                     .read(
                         () -> call.store().scan(page),
-                        reply -> reply instanceof PageReply.Page found ? cut(call, found, values).bytes() : 0),
+                        reply ->
+                            reply instanceof PageReply.Page found
+                                ? cut(call, found, values).bytes()
+                                : 0),
                 granted -> {
                   switch (LongResponses.granted(granted)) {
                     case PageReply.Page found -> answer(call, page, cut(call, found, values));
@@ -173,7 +176,8 @@ final class ListRoute {
 
   private void answer(Call call, PageQuery query, Cut cut) {
     call.header(KeyRoutes.REVISION, Long.toString(cut.page().storeRevision()));
-    LongResponses.json(call, 
+    LongResponses.json(
+        call,
         cut.bytes(),
         json -> {
           int count = cut.names().size();

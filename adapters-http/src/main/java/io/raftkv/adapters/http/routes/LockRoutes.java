@@ -174,7 +174,8 @@ final class LockRoutes {
               + Json.printedBytes(contender.key().utf8())
               + 2L * contender.value().size();
     }
-    LongResponses.json(call, 
+    LongResponses.json(
+        call,
         bytes,
         json -> {
           json.writeStringField("name", name.utf8());

@@ -38,7 +38,10 @@ final class OrderedAnswer {
   void run(Call call, OrderedTransaction transaction, @Nullable RequestId id) {
     Supplier<CompletableFuture<OrderedTxnReply>> run = () -> call.store().txn(transaction, id);
     ToLongFunction<OrderedTxnReply> size =
-        reply -> reply instanceof OrderedTxnReply.Done done ? printedBytes(transaction, done.chosen()) : 0;
+        reply ->
+            reply instanceof OrderedTxnReply.Done done
+                ? printedBytes(transaction, done.chosen())
+                : 0;
     call.await(
         call.reservation().run(transaction, run, size),
         reply -> send(call, transaction, LongResponses.granted(reply)));

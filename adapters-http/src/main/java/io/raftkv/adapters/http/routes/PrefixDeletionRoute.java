@@ -76,7 +76,8 @@ final class PrefixDeletionRoute {
   }
 
   private void answerWithPrevious(Call call, RangeDeletionReply.Done done) {
-    LongResponses.json(call, 
+    LongResponses.json(
+        call,
         printedBytes(done),
         json -> {
           write(json, done);

@@ -48,7 +48,8 @@ final class RoleRoutes {
     long sum = bytes;
     call.onWorker(
         () ->
-            LongResponses.jsonArray(call, 
+            LongResponses.jsonArray(
+                call,
                 sum,
                 json -> {
                   for (NamedRole role : all) {

@@ -57,7 +57,10 @@ final class TxnRoute {
                     .write(
                         transaction.readKeysAtMost(),
                         () -> call.store().txn(transaction, id),
-                        reply -> reply instanceof TxnReply.Done done ? printedBytes(transaction, done) : 0),
+                        reply ->
+                            reply instanceof TxnReply.Done done
+                                ? printedBytes(transaction, done)
+                                : 0),
                 reply -> answer(call, transaction, LongResponses.granted(reply)));
           }
         });

@@ -49,7 +49,8 @@ final class UserRoutes {
     long sum = bytes;
     call.onWorker(
         () ->
-            LongResponses.jsonArray(call, 
+            LongResponses.jsonArray(
+                call,
                 sum,
                 json -> {
                   for (User user : users) {

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
+import io.raftkv.application.api.Reservation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -216,6 +217,19 @@ final class ListRouteTest extends HttpTestCase {
       assertTrue(System.nanoTime() < deadline, "the memory did not come back");
       Thread.onSpinWait();
     }
+  }
+
+  @Test
+  void largeAnswersNeedTheBudgetThatAllApisShare() throws IOException {
+    put("/keys/large", "x".repeat(500_000));
+    try (Reservation other = server.answers.open(() -> {})) {
+      other.force(server.answers.limitBytes());
+      assertError(503, "overloaded", get("/keys/large"));
+      assertError(503, "overloaded", get("/keys?values=true"));
+      assertError(503, "overloaded", delete("/keys?prefix=l&previous=true"));
+      assertEquals(List.of("large"), keys(json(get("/keys"))));
+    }
+    assertEquals(200, get("/keys/large").status());
   }
 
   @Test

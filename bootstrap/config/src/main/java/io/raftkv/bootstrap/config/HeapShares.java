@@ -1,8 +1,8 @@
 package io.raftkv.bootstrap.config;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
-import io.raftkv.domain.state.Footprint;
 import com.sun.management.OperatingSystemMXBean;
+import io.raftkv.domain.state.Footprint;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 

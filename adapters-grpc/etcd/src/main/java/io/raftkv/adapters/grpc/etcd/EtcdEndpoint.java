@@ -65,7 +65,8 @@ public final class EtcdEndpoint {
       throws IOException {
     Heads heads = new Heads(useCases.cluster(), useCases.node());
     WatchService watches = new WatchService(heads, useCases.cluster(), System::nanoTime);
-    RangeReads reads = new RangeReads(heads, scans, useCases.answers(), useCases.entrance()::hasShards);
+    RangeReads reads =
+        new RangeReads(heads, scans, useCases.answers(), useCases.entrance()::hasShards);
     ServerSockets sockets = new ServerSockets("raftkv-etcd", options.maxConnections());
     List<ServerServiceDefinition> services =
         services(
@@ -119,7 +120,8 @@ public final class EtcdEndpoint {
 
   private static List<ServerServiceDefinition> services(
       UseCases useCases, GrpcObserver observer, ServerSockets sockets, List<BindableService> all) {
-    CallMemory memory = new CallMemory(useCases.answers(), sockets, why -> Faults.of(why).asRuntimeException());
+    CallMemory memory =
+        new CallMemory(useCases.answers(), sockets, why -> Faults.of(why).asRuntimeException());
     CallMeter meter = new CallMeter(observer, useCases.slow(), Rules::isLasting);
     Gate gate = new Gate(useCases.entrance(), useCases.cluster(), useCases.node());
     List<ServerServiceDefinition> services = new ArrayList<>();

@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The JSON of one response, in short buffers outside the heap. Its text never exists as a whole, and
- * it holds no values of the store while the client reads it. For one thread at a time.
+ * The JSON of one response, in short buffers outside the heap. Its text never exists as a whole,
+ * and it holds no values of the store while the client reads it. For one thread at a time.
  */
 final class JsonBody implements Appendable {
   private static final int FIRST_BYTES = 512;
@@ -57,9 +57,12 @@ final class JsonBody implements Appendable {
     return append(String.valueOf(c));
   }
 
-  /** Sends the whole response, which releases the buffers. The result completes once it has left. */
+  /**
+   * Sends the whole response, which releases the buffers. The result completes once it has left.
+   */
   ChannelFuture send(ChannelHandlerContext context, int status, boolean keepsAlive) {
-    HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
+    HttpResponse head =
+        new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
     HttpUtil.setContentLength(head, length);
     head.headers().set(HttpHeaderNames.CONTENT_TYPE, JsonServer.JSON);
     HttpUtil.setKeepAlive(head, keepsAlive);

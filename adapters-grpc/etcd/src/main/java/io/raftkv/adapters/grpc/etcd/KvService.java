@@ -70,7 +70,8 @@ final class KvService extends KVGrpc.KVImplBase {
     Answer.of(client, caller -> put(caller, request, memory));
   }
 
-  private CompletableFuture<PutResponse> put(Admission.Granted caller, PutRequest request, Reservation memory) {
+  private CompletableFuture<PutResponse> put(
+      Admission.Granted caller, PutRequest request, Reservation memory) {
     checkSize(request.getSerializedSize());
     if (request.getPrevKv() || request.getIgnoreValue() || request.getIgnoreLease()) {
       TxnRequest txn =
@@ -109,14 +110,19 @@ final class KvService extends KVGrpc.KVImplBase {
     Reservation memory = CallMemory.RESERVATION.get();
     Answer.of(
         client,
-        caller -> request.getPrevKv() ? deleteWithPrevious(caller, request, memory) : delete(caller, request));
+        caller ->
+            request.getPrevKv()
+                ? deleteWithPrevious(caller, request, memory)
+                : delete(caller, request));
   }
 
   /** Deletes by a transaction, which is refused beforehand if its response would be too large. */
   private CompletableFuture<DeleteRangeResponse> deleteWithPrevious(
       Admission.Granted caller, DeleteRangeRequest request, Reservation memory) {
     TxnRequest txn =
-        TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(request)).build();
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(request))
+            .build();
     return run(caller, txn, memory)
         .thenApply(
             response ->
@@ -132,10 +138,7 @@ final class KvService extends KVGrpc.KVImplBase {
     CompletableFuture<DeleteRangeResponse> response =
         store
             .deleteRange(
-                new RangeDeletion(
-                    range.isEmpty() ? List.of() : List.of(range),
-                    DELETED_AT_ONCE,
-                    0),
+                new RangeDeletion(range.isEmpty() ? List.of() : List.of(range), DELETED_AT_ONCE, 0),
                 null)
             .thenApply(reply -> response(heads.of(caller, range), reply));
     return range.isEmpty()
@@ -143,11 +146,13 @@ final class KvService extends KVGrpc.KVImplBase {
         : response;
   }
 
-  private static DeleteRangeResponse response(
-      Heads heads, RangeDeletionReply reply) {
+  private static DeleteRangeResponse response(Heads heads, RangeDeletionReply reply) {
     return switch (reply) {
       case RangeDeletionReply.Done done ->
-          DeleteRangeResponse.newBuilder().setHeader(heads.at(done.revision())).setDeleted(done.keys()).build();
+          DeleteRangeResponse.newBuilder()
+              .setHeader(heads.at(done.revision()))
+              .setDeleted(done.keys())
+              .build();
       case RangeDeletionReply.Stopped(long _, WriteReply why) ->
           throw new EtcdFault(Faults.of(why));
     };
@@ -159,9 +164,11 @@ final class KvService extends KVGrpc.KVImplBase {
     Answer.of(client, caller -> run(caller, request, memory));
   }
 
-  private CompletableFuture<TxnResponse> run(Admission.Granted caller, TxnRequest request, Reservation memory) {
+  private CompletableFuture<TxnResponse> run(
+      Admission.Granted caller, TxnRequest request, Reservation memory) {
     checkSize(request.getSerializedSize());
-    return new TxnCall(heads, reads, caller, request, atHome(caller, TxnRequests.of(request))).run(memory);
+    return new TxnCall(heads, reads, caller, request, atHome(caller, TxnRequests.of(request)))
+        .run(memory);
   }
 
   /** Leads a transaction without keys to the caller's shard, by a condition that always holds. */

@@ -64,7 +64,11 @@ record RangePlan(RangeRequest request, KeyRange range) {
    * @param total the number of keys in the range, if {@link #counts}
    */
   RangeResult result(
-      ResponseHeader header, List<KeyEntry> entries, boolean hasMore, long total, AnswerBudget budget) {
+      ResponseHeader header,
+      List<KeyEntry> entries,
+      boolean hasMore,
+      long total,
+      AnswerBudget budget) {
     long count = counts() ? total : entries.size();
     boolean withValues = !request.getKeysOnly();
     if (request.getCountOnly()) {
@@ -72,11 +76,16 @@ record RangePlan(RangeRequest request, KeyRange range) {
     }
     List<KeyEntry> all = needsAll() ? arranged(entries) : entries;
     // Only a client that reads in the order of the keys can ask for the next page.
-    long room = request.getSortTarget() == SortTarget.KEY ? budget.pageBytes() : budget.largestBytes();
+    long room =
+        request.getSortTarget() == SortTarget.KEY ? budget.pageBytes() : budget.largestBytes();
     int shown = request.getLimit() > 0 ? fitting(all, room) : all.size();
     boolean isCut = shown < all.size();
     return new RangeResult(
-        header, isCut ? List.copyOf(all.subList(0, shown)) : all, withValues, isCut || hasMore, count);
+        header,
+        isCut ? List.copyOf(all.subList(0, shown)) : all,
+        withValues,
+        isCut || hasMore,
+        count);
   }
 
   /** Returns how many keys fit into the limit and the bytes. The first one always does. */

@@ -71,8 +71,10 @@ final class RangeReads {
   }
 
   /** Reads a range, and builds the response once there is memory for it. */
-  CompletableFuture<RangeResponse> read(Admission.Granted caller, RangePlan plan, Reservation memory) {
-    return result(caller, plan, memory).thenCompose(result -> build(result.bytes(), result::response));
+  CompletableFuture<RangeResponse> read(
+      Admission.Granted caller, RangePlan plan, Reservation memory) {
+    return result(caller, plan, memory)
+        .thenCompose(result -> build(result.bytes(), result::response));
   }
 
   /** Builds a response. A long one must not hold up a thread that applies commands or does I/O. */
@@ -134,12 +136,16 @@ final class RangeReads {
               (revision == 0
                       ? store.get(sole, consistency)
                       : store.getAt(sole, Heads.ours(revision), consistency))
-                  .thenApply(reply -> result(heads.of(caller, KeyRange.of(sole)), plan, sole, reply));
-      return memory == null ? get.get() : memory.read(get, RangeResult::bytes).thenApply(Answer::granted);
+                  .thenApply(
+                      reply -> result(heads.of(caller, KeyRange.of(sole)), plan, sole, reply));
+      return memory == null
+          ? get.get()
+          : memory.read(get, RangeResult::bytes).thenApply(Answer::granted);
     }
     long room = plan.request().getLimit() > 0 ? budget.pageBytes() : budget.largestBytes();
     PageQuery query = query(plan, consistency, plan.needsAll() ? Long.MAX_VALUE : room);
-    Function<PageReply.Page, RangeResult> result = page -> result(heads.of(caller, plan.range()), plan, page);
+    Function<PageReply.Page, RangeResult> result =
+        page -> result(heads.of(caller, plan.range()), plan, page);
     return memory == null
         ? scan(store, query).thenApply(result)
         : scan(store, query, result, RangeResult::bytes, memory);
@@ -152,7 +158,8 @@ final class RangeReads {
       Function<PageReply.Page, T> result,
       ToLongFunction<T> size,
       Reservation memory) {
-    return new ReservedScan<>(page -> scan(store, page), query, result, size, memory, budget.pageBytes())
+    return new ReservedScan<>(
+            page -> scan(store, page), query, result, size, memory, budget.pageBytes())
         .run(hasShards.getAsBoolean());
   }
 
@@ -203,14 +210,17 @@ final class RangeReads {
           Status.UNIMPLEMENTED.withDescription(
               "etcdserver: a range in parts can only be sorted by its keys, and not be filtered"));
     }
-    if (plan.request().getRevision() == EMPTY || plan.range().isEmpty() || plan.request().getCountOnly()) {
+    if (plan.request().getRevision() == EMPTY
+        || plan.range().isEmpty()
+        || plan.request().getCountOnly()) {
       return read(caller, plan).thenCompose(nothing -> stream.send(List.of(), nothing));
     }
     KeyValueStore store = Visit.store(caller, Action.READ_KEYS, plan.range());
     return whenReadable(caller, store, plan)
         .thenCompose(
             consistency ->
-                new Pages(stream, caller, plan, memory).send(query(plan, consistency, budget.pageBytes() / 4)));
+                new Pages(stream, caller, plan, memory)
+                    .send(query(plan, consistency, budget.pageBytes() / 4)));
   }
 
   /** The pages of a range that is sent in parts. One page is read after the other has been sent. */
@@ -231,14 +241,21 @@ final class RangeReads {
 
     CompletableFuture<Void> send(PageQuery query) {
       boolean withValues = !plan.request().getKeysOnly();
-      return scan(caller.store(), query, page -> page, page -> AnswerBudget.bytesOf(page.entries(), withValues), memory)
+      return scan(
+              caller.store(),
+              query,
+              page -> page,
+              page -> AnswerBudget.bytesOf(page.entries(), withValues),
+              memory)
           .thenCompose(page -> send(query, page));
     }
 
     private CompletableFuture<Void> send(PageQuery query, PageReply.Page page) {
       if (sent == 0) {
-        end.setHeader(heads.of(caller, plan.range()).at(page.currentRevision())).setCount(page.total());
+        end.setHeader(heads.of(caller, plan.range()).at(page.currentRevision()))
+            .setCount(page.total());
       }
+      memory.startSending();
       sent += page.entries().size();
       if (!page.hasMore() || sent >= plan.limit()) {
         end.setMore(page.hasMore()).setCount(plan.counts() ? end.getCount() : sent);
@@ -292,7 +309,8 @@ final class RangeReads {
               heads.at(revision),
               plan.range().isEmpty() ? List.of() : List.of(new KeyEntry(key, versioned)),
               false,
-              plan.range().isEmpty() ? 0 : 1, budget);
+              plan.range().isEmpty() ? 0 : 1,
+              budget);
       case ReadReply.NotFound(long revision) ->
           plan.result(heads.at(revision), List.of(), false, 0, budget);
       case ReadFailure failure -> throw new EtcdFault(Faults.of(failure));
@@ -304,7 +322,8 @@ final class RangeReads {
       throw tooLarge();
     }
     RangeResult result =
-        plan.result(heads.at(page.currentRevision()), page.entries(), page.hasMore(), page.total(), budget);
+        plan.result(
+            heads.at(page.currentRevision()), page.entries(), page.hasMore(), page.total(), budget);
     checkSize(result.bytes(), result.entries().size());
     return result;
   }

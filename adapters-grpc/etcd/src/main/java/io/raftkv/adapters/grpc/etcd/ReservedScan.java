@@ -47,7 +47,8 @@ record ReservedScan<T>(
             () -> scan.apply(attempt).thenApply(whole),
             found -> found.isPresent() ? size.applyAsLong(found.get()) : next)
         .thenApply(Answer::granted)
-        .thenCompose(found -> found.map(CompletableFuture::completedFuture).orElseGet(() -> run(next)));
+        .thenCompose(
+            found -> found.map(CompletableFuture::completedFuture).orElseGet(() -> run(next)));
   }
 
   private PageQuery shortened(long bytes) {

@@ -35,7 +35,8 @@ record TxnCall(
 
   CompletableFuture<TxnResponse> run(Reservation memory) {
     List<RangeRequest> past = ranges(request).filter(TxnRequests::isPast).toList();
-    // The reads of the past come first: if one of them fails, nothing of the transaction may be done.
+    // The reads of the past come first: if one of them fails, nothing of the transaction may be
+    // done.
     Supplier<CompletableFuture<TxnResponses>> run = () -> readPast(past).thenCompose(this::apply);
     return (transaction.onlyReads()
             ? memory.read(() -> run.get().thenApply(this::checked), TxnResponses::bytes)
@@ -70,9 +71,11 @@ record TxnCall(
       DeleteRangeRequest deletion = part.getRequestDeleteRange();
       keys +=
           switch (part.getRequestCase()) {
-            case REQUEST_RANGE -> range.getCountOnly() ? 0 : keysAtMost(range.getRangeEnd(), range.getLimit());
+            case REQUEST_RANGE ->
+                range.getCountOnly() ? 0 : keysAtMost(range.getRangeEnd(), range.getLimit());
             case REQUEST_PUT -> part.getRequestPut().getPrevKv() ? 1 : 0;
-            case REQUEST_DELETE_RANGE -> deletion.getPrevKv() ? keysAtMost(deletion.getRangeEnd(), 0) : 0;
+            case REQUEST_DELETE_RANGE ->
+                deletion.getPrevKv() ? keysAtMost(deletion.getRangeEnd(), 0) : 0;
             case REQUEST_TXN -> keysAtMost(part.getRequestTxn());
             case REQUEST_NOT_SET -> 0;
           };
@@ -117,7 +120,11 @@ record TxnCall(
                 switch (reply) {
                   case OrderedTxnReply.Done done ->
                       new TxnResponses(
-                          request, done, heads.of(caller, transaction).at(done.revision()), past.results, reads.budget());
+                          request,
+                          done,
+                          heads.of(caller, transaction).at(done.revision()),
+                          past.results,
+                          reads.budget());
                   case OrderedTxnReply.Invalid(var fault) ->
                       throw new EtcdFault(
                           fault == OrderedTxnReply.Fault.DUPLICATE_KEY

@@ -75,7 +75,8 @@ final class TxnResponses {
       parts.add(part(part, results.next(), changes));
     }
     return () -> {
-      TxnResponse.Builder response = TxnResponse.newBuilder().setHeader(header).setSucceeded(succeeded);
+      TxnResponse.Builder response =
+          TxnResponse.newBuilder().setHeader(header).setSucceeded(succeeded);
       for (Consumer<ResponseOp.Builder> part : parts) {
         ResponseOp.Builder operation = ResponseOp.newBuilder();
         part.accept(operation);
@@ -144,7 +145,8 @@ final class TxnResponses {
     };
   }
 
-  private Consumer<ResponseOp.Builder> deleted(DeleteRangeRequest request, Result result, boolean changes) {
+  private Consumer<ResponseOp.Builder> deleted(
+      DeleteRangeRequest request, Result result, boolean changes) {
     List<KeyEntry> before = request.getPrevKv() ? before(result) : List.of();
     Result own = request.getPrevKv() ? nested(result).results().getLast() : result;
     long deleted = ((Result.Deleted) own).keys();

@@ -3,6 +3,7 @@ package io.raftkv.adapters.grpc.etcd;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.adapters.grpc.GrpcTls;
+import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
