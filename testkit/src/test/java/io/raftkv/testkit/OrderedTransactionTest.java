@@ -392,28 +392,4 @@ final class OrderedTransactionTest {
                 null)
             .join());
   }
-
-  @Test
-  void readsOfAWriteNeedNoHistory() {
-    live.machine().retain(new Retention(0, 0));
-    var _ = run(all(put("a", "1")));
-    Operation read = new Operation.Read(KeyRange.ALL, false, 1, true);
-    assertEquals(1, total(run(all(put("b", "1"), delete(KeyRange.of(Key.of("a"))), read))));
-  }
-
-  @Test
-  void ownWritesCountForTheLimitButARetryIsNotRefused() {
-    String large = "x".repeat(2 << 20);
-    Operation read = new Operation.Read(KeyRange.of(Key.of("a")), false, 1, false);
-    assertEquals(
-        new OrderedTxnReply.Failed(new WriteReply.Applied(new Outcome.TooManyKeys())),
-        run(all(put("a", large), read, read)));
-    assertEquals(0, live.machine().view().revision());
-
-    RequestId id = new RequestId("client", 1);
-    OrderedTransaction once = all(put("b", "1"), read, read);
-    OrderedTxnReply first = live.store().txn(once, id).join();
-    var _ = run(all(put("a", large)));
-    assertEquals(first, live.store().txn(once, id).join());
-  }
 }

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * are done only after the writes, when a refusal would come too late.
  */
 final class ReadPreview {
-  /** How far other writes may enlarge the reads beyond their limit after the check. */
+  /** The bytes by which other writes may enlarge the reads beyond their limit after the check. */
   static final long GROWTH_BYTES = 12L << 20;
 
   /** The most keys whose check trusts a replica that may lag. They cannot grow by much. */
