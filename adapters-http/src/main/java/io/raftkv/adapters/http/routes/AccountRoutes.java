@@ -1,6 +1,7 @@
 package io.raftkv.adapters.http.routes;
 
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.application.api.Sessions;
 import java.util.Set;
 
@@ -64,7 +65,8 @@ final class AccountRoutes {
         call,
         sessions.me(call.knownCaller()),
         user ->
-            call.longJson(
+            LongResponses.json(
+                call,
                 RoleRoutes.bytes(call.knownCaller().rights().permissions())
                     + 12L * user.scope().bytes()
                     + 70L * user.roles().size(),

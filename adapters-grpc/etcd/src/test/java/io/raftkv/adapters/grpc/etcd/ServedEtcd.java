@@ -94,7 +94,8 @@ final class ServedEtcd implements AutoCloseable {
             cluster,
             Shards.ALONE,
             new Deadlines(clock),
-            SlowRequests.NONE, answers);
+            SlowRequests.NONE,
+            answers);
     endpoint =
         EtcdEndpoint.start(
             new EtcdOptions("127.0.0.1", 0, 20, tls, true),
