@@ -55,7 +55,8 @@ public interface ReplicatedState {
 
       @Override
       public synchronized void trimHistory() {
-        machine.trimHistory();
+        machine.history().trim();
+        machine.keySpace().trim(machine.view().revision());
       }
 
       @Override

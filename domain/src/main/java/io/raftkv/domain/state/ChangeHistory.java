@@ -162,7 +162,7 @@ public final class ChangeHistory {
   }
 
   /** Drops the changes that exceed the limits. Apply thread only. */
-  void trim() {
+  public void trim() {
     Retention retention = limits.get();
     while (floor + 1 < newest
         && (count > retention.revisions() || bytes.get() > retention.bytes())) {

@@ -227,7 +227,7 @@ public final class KeySpace {
   }
 
   /** Drops all history that exceeds the {@link Retention}. Apply thread only. */
-  void trim(long publishedRevision) {
+  public void trim(long publishedRevision) {
     compact(publishedRevision, 0, 0);
   }
 

@@ -70,12 +70,6 @@ public final class StateMachine {
     retention = other;
   }
 
-  /** Drops the history beyond the limits without waiting for an entry. Apply thread only. */
-  public void trimHistory() {
-    history().trim();
-    keySpace().trim(view.revision());
-  }
-
   /** Returns the view that readers may see now. */
   public View view() {
     return view;

@@ -67,7 +67,8 @@ final class HistoryBytesTest {
       apply(put(ONE, LARGE));
     }
     machine.retain(new Retention(100_000, 3 * LARGE));
-    machine.trimHistory();
+    machine.history().trim();
+    machine.keySpace().trim(machine.view().revision());
     assertKeepsAtMost(3);
     assertTrue(machine.history().bytes() <= 3 * LARGE);
   }
