@@ -29,6 +29,11 @@ final class WatchResponses implements WatchStream.Translation<WatchResponse> {
   }
 
   @Override
+  public boolean showsPrevious() {
+    return previous;
+  }
+
+  @Override
   public void send(
       WatchSignal signal, @Nullable ResumeToken after, Consumer<WatchResponse> client) {
     if (signal instanceof WatchSignal.Initial part) {

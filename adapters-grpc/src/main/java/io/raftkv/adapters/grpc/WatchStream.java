@@ -34,6 +34,11 @@ final class WatchStream<R> implements Watcher {
      * within one shard.
      */
     void send(WatchSignal signal, @Nullable ResumeToken after, Consumer<R> client);
+
+    /** Returns whether the messages also have the values that were replaced. */
+    default boolean showsPrevious() {
+      return false;
+    }
   }
 
   private WatchStream(ServerCallStreamObserver<R> client, Translation<R> messages) {
@@ -55,7 +60,11 @@ final class WatchStream<R> implements Watcher {
     CompletableFuture<Watch> watch = stream.watch;
     client.setOnReadyHandler(() -> then(watch, Watch::ready));
     client.setOnCancelHandler(() -> then(watch, Watch::cancel));
-    watch.complete(watches.open(query, stream));
+    watch.complete(
+        CallMemory.RESERVATION
+            .get()
+            .forWatches(client::isReady)
+            .open(watches, query, messages.showsPrevious(), stream));
   }
 
   private static void then(CompletableFuture<Watch> watch, Consumer<Watch> step) {

@@ -40,6 +40,7 @@ public final class AnswerBudget {
 
   private static final Duration WAIT = Duration.ofSeconds(10);
   private static final long CHECK_MILLIS = 250;
+  private static final long WATCH_CHECK_MILLIS = 5;
 
   /** The time in which a client must read an answer of any size while others wait. */
   private static final long READ_NANOS = Duration.ofSeconds(5).toNanos();
@@ -48,6 +49,9 @@ public final class AnswerBudget {
   private static final long READ_NANOS_PER_BYTE = 250;
 
   private static final long READ_NANOS_MAX = Duration.ofSeconds(30).toNanos();
+
+  /** The memory for events. It is apart, so that stalled watches never delay requests. */
+  final WatchBudget watches;
 
   private final Pool small;
   private final Pool large;
@@ -118,6 +122,12 @@ public final class AnswerBudget {
     this.waitNanos = wait.toNanos();
     this.nanos = nanos;
     this.later = later;
+    this.watches =
+        new WatchBudget(
+            bytes / 2,
+            nanos,
+            CompletableFuture.delayedExecutor(WATCH_CHECK_MILLIS, TimeUnit.MILLISECONDS),
+            disconnected::increment);
   }
 
   /** Returns the memory that an answer takes for a key, at most. JSON has bytes as Base64. */

@@ -3,6 +3,7 @@ package io.raftkv.application.api;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ public final class Reservation implements AutoCloseable {
   private final Runnable disconnect;
   private volatile boolean isUsed; // until then, nothing needs the budget's lock
   private volatile boolean isCancelled;
+  private volatile @Nullable WatchBuffer events;
 
   // Guarded by the budget.
   AnswerBudget.@Nullable Pool pool;
@@ -143,6 +145,21 @@ public final class Reservation implements AutoCloseable {
     return budget.tryResize(this, needed);
   }
 
+  /**
+   * Returns the buffer for a request that is answered by the events of watches. Call this method
+   * once. The buffer ends with the reservation.
+   *
+   * @param isRead returns whether the client has read most of what was sent; any thread may ask
+   */
+  public WatchBuffer forWatches(BooleanSupplier isRead) {
+    WatchBuffer buffer = new WatchBuffer(budget.watches, isRead, disconnect);
+    events = buffer;
+    if (isCancelled) {
+      buffer.close();
+    }
+    return buffer;
+  }
+
   /** Returns whether the request has asked for memory. */
   public boolean isUsed() {
     return isUsed;
@@ -174,6 +191,10 @@ public final class Reservation implements AutoCloseable {
     isCancelled = true;
     if (isUsed) {
       budget.release(this);
+    }
+    WatchBuffer buffer = events;
+    if (buffer != null) {
+      buffer.close();
     }
   }
 }

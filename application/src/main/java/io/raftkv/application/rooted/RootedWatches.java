@@ -74,7 +74,11 @@ final class RootedWatches implements Watches {
   private WatchSignal toCaller(Changes of, List<KeyChange> shown) {
     List<KeyChange> all = new ArrayList<>(of.changes());
     List<KeyChange> seen = new ArrayList<>(shown.size());
+    int position = 0;
     for (KeyChange change : shown) {
+      while (!all.get(position).equals(change)) { // both lists have the same order
+        position++;
+      }
       KeyChange own =
           new KeyChange(
               change.kind(),
@@ -82,7 +86,7 @@ final class RootedWatches implements Watches {
               change.now(),
               change.conditional(),
               change.before());
-      all.set(all.indexOf(change), own);
+      all.set(position++, own);
       seen.add(own);
     }
     return new WatchSignal.Changed(

@@ -5,6 +5,7 @@ import io.raftkv.adapters.http.edge.SecurityHeaders;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.Watch;
+import io.raftkv.application.api.WatchBuffer;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
@@ -59,9 +60,14 @@ final class EventStream implements Watcher {
     }
     EventStream stream = new EventStream(call, events);
     call.whenEnded(() -> stream.then(Watch::cancel));
+    WatchBuffer buffer = call.reservation().forWatches(stream::isReady);
     stream.exchange.dispatch(
         SameThreadExecutor.INSTANCE,
-        () -> call.guard(() -> stream.watch.complete(call.watches().open(query, stream))));
+        () ->
+            call.guard(
+                () ->
+                    stream.watch.complete(
+                        buffer.open(call.watches(), query, events.showsPrevious(), stream))));
   }
 
   private static void head(Call call) {

@@ -69,6 +69,10 @@ final class Events {
     }
   }
 
+  boolean showsPrevious() {
+    return previous;
+  }
+
   /** Returns the events for a signal, in UTF-8. The token is null within one shard. */
   byte[] of(WatchSignal signal, @Nullable ResumeToken after) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(256);

@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -20,6 +21,10 @@ import java.util.function.Consumer;
  * Its listener is called by the connection's thread; the other methods may be called by any thread.
  */
 final class JsonCall<Q, R> extends ServerCall<Q, R> {
+  /** The size of the messages on their way to the connection's thread at which a stream waits. */
+  private static final long QUEUED_CHARS_MAX = 64 << 10;
+
+  private final AtomicLong queuedChars = new AtomicLong();
   private final MethodDescriptor<Q, R> method;
   private final Executor loop;
   private final Attributes attributes;
@@ -149,10 +154,15 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
       return;
     }
     String json = Json.print((Message) message);
+    queuedChars.addAndGet(json.length());
     loop.execute(
         () -> {
           if (!ended) {
             response.send(json);
+          }
+          boolean wasFull = queuedChars.getAndAdd(-json.length()) >= QUEUED_CHARS_MAX;
+          if (wasFull && isReady()) {
+            ready();
           }
         });
   }
@@ -171,7 +181,7 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
 
   @Override
   public boolean isReady() {
-    return response.isReady();
+    return queuedChars.get() < QUEUED_CHARS_MAX && response.isReady();
   }
 
   @Override

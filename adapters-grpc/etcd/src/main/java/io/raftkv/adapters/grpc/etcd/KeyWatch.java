@@ -8,6 +8,7 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Watch;
+import io.raftkv.application.api.WatchBuffer;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
@@ -141,7 +142,7 @@ final class KeyWatch implements Watcher {
   }
 
   /** Opens the watch. Its first response says that it was created. */
-  void open() {
+  void open(WatchBuffer buffer) {
     WatchQuery query =
         new WatchQuery(
             range,
@@ -156,7 +157,8 @@ final class KeyWatch implements Watcher {
             .thenAccept(
                 mayOpen -> {
                   if (mayOpen) {
-                    handle.complete(caller.watches().open(query, this));
+                    handle.complete(
+                        buffer.open(caller.watches(), query, request.getPrevKv(), this));
                   }
                 })
             .exceptionally(

@@ -2,7 +2,9 @@ package io.raftkv.adapters.grpc.etcd;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.CallMemory;
 import io.raftkv.application.api.Cluster;
+import io.raftkv.application.api.WatchBuffer;
 import io.raftkv.protocol.etcd.WatchGrpc;
 import io.raftkv.protocol.etcd.WatchRequest;
 import io.raftkv.protocol.etcd.WatchResponse;
@@ -34,7 +36,8 @@ final class WatchService extends WatchGrpc.WatchImplBase {
   public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> observer) {
     ServerCallStreamObserver<WatchResponse> client =
         (ServerCallStreamObserver<WatchResponse>) observer;
-    WatchStream stream = new WatchStream(client, Visit.CURRENT.get(), heads, events);
+    WatchBuffer buffer = CallMemory.RESERVATION.get().forWatches(client::isReady);
+    WatchStream stream = new WatchStream(client, buffer, Visit.CURRENT.get(), heads, events);
     streams.add(stream);
     client.setOnReadyHandler(stream::ready);
     client.setOnCancelHandler(() -> end(stream));

@@ -3,6 +3,7 @@ package io.raftkv.adapters.grpc.etcd;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.application.api.WatchBuffer;
 import io.raftkv.application.edge.Admission;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.WatchCreateRequest;
@@ -34,6 +35,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
   private static final int OPEN_REQUESTS_MAX = 1024;
 
   private final ServerCallStreamObserver<WatchResponse> client;
+  private final WatchBuffer buffer;
   private final Visit visit;
   private final Heads heads;
   private final ChangeEvents events;
@@ -59,10 +61,12 @@ final class WatchStream implements StreamObserver<WatchRequest> {
 
   WatchStream(
       ServerCallStreamObserver<WatchResponse> client,
+      WatchBuffer buffer,
       Visit visit,
       Heads heads,
       ChangeEvents events) {
     this.client = client;
+    this.buffer = buffer;
     this.visit = visit;
     this.heads = heads;
     this.events = events;
@@ -168,7 +172,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
       reply.watch = watch;
       progress.add(watch);
     }
-    watch.open();
+    watch.open(buffer);
   }
 
   /** Returns the text by which clients recognize an error in a response. */

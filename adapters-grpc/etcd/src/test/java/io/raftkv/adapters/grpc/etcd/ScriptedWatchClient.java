@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Context;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.CallMemory;
 import io.raftkv.adapters.grpc.CallOrigin;
 import io.raftkv.application.api.Credentials;
 import io.raftkv.application.trace.RequestTrace;
@@ -47,7 +48,9 @@ final class ScriptedWatchClient extends ServerCallStreamObserver<WatchResponse> 
             "Watch",
             false,
             null);
-    Context context = Context.ROOT.withValue(Visit.CURRENT, visit);
+    Context context =
+        Context.ROOT.withValues(
+            Visit.CURRENT, visit, CallMemory.RESERVATION, served.useCases.answers().open(() -> {}));
     Context before = context.attach();
     try {
       server = service.watch(this);
