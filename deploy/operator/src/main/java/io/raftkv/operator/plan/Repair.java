@@ -201,8 +201,9 @@ final class Repair {
     if (node.claim() != Node.Claim.BOUND) {
       return node.claim() != Node.Claim.PENDING;
     }
+    // The data of a removed member can never be used again, whatever spec reports that.
     return problem.kind() == Problem.Kind.DAMAGED
-        ? runsWorkingSpec(node)
+        ? !node.member() || runsWorkingSpec(node)
         : node.isIn(Node.Phase.STUCK) && isSilentForTooLong(node, problem);
   }
 

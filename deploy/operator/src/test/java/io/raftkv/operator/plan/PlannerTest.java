@@ -217,6 +217,15 @@ final class PlannerTest {
   }
 
   @Test
+  void replacesARemovedMemberWhateverSpecItRuns() {
+    World world = formed(3);
+    world.serving().members.remove("t1-2");
+    world.server("t1-2").shape = new Shape("v2", "http");
+    assertRests(world.edit("version: v2"));
+    assertEquals(List.of("discard t1-2"), losses(world));
+  }
+
+  @Test
   void replacesAnUnschedulableNodeIfTheUserAsks() {
     World world = formed(3);
     world.server("t1-1").hindrance = Problem.Kind.UNSCHEDULABLE;
