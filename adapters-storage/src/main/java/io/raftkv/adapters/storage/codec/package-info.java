@@ -66,6 +66,7 @@
  *           | 17 attempt:u64 key offset:u32 value (append; format 5, like the next three)
  *           | 18 base:u64 count:u32 directoryEntry* count:u32 directoryEntry* (amend the directory)
  *           | 19 shardId:u64 attempt:u64 (renumber) | 20 shardId:u64 attempt:u64 (cancel)
+ *           | 37 (keep lapsed keys; format 5)
  * claimStep := 1 id home:u64 count:u32 range* (take)       the command's tag is 25
  *           | 2 id edits shares (0 | 1 client:text sequence:u64 outcome) (commit)
  *           | 3 id edits (settle) | 4 id (forget) | 5 millis:u64 (pause)
@@ -116,6 +117,7 @@
  *           | 6 range source:u64 attempt:u64 atMillis:i64 (a recent move)
  *           | 7 granted:u64 pausedUntilMillis:i64 (the gate of claims)
  *           | 8 id home:u64 count:u32 range* shares (a claim) | 9 leaseId:u64 shardId:u64 (a loan)
+ *           | 30 (lapsed keys are kept; snapshots of format 9)
  * namedRole := name:text count:u16 permission*
  * permission := 1 read range | 2 write range | 3 both range
  * user     := id name:text passwordHash:text role scope flags:u8 (1 disabled, 2 loopback only)
