@@ -46,6 +46,11 @@ final class MonitoringIT {
    */
   private static final Set<String> UNCHANGED =
       Set.of(
+          // These need responses that are not read; AnswerBudgetTest and LargeAnswersTest have
+          // some.
+          "raftkv_response_memory_bytes",
+          "raftkv_responses_refused_total",
+          "raftkv_responses_dropped_total",
           "raftkv_alarm",
           "raftkv_connections_excess_total",
           "raftkv_raft_state_mismatches",
