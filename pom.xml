@@ -72,11 +72,9 @@
     <bucket4j.version>8.19.0</bucket4j.version>
     <caffeine.version>3.3.1</caffeine.version>
     <dagger.version>2.60.1</dagger.version>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The newest code generator published with a Linux binary; its output compiles against grpc.version. -->
-    <grpc.generator.version>1.83.1</grpc.generator.version>
+    <grpc.version>1.86.0</grpc.version>
     <helm-java.version>0.0.21</helm-java.version>
-    <jackson.version>2.23.0</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jagged.version>0.4.0</jagged.version>
     <java-jwt.version>4.6.2</java-jwt.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -95,8 +93,7 @@
     <micrometer.version>1.17.2</micrometer.version>
     <mockito.version>5.24.0</mockito.version>
     <picocli.version>4.7.7</picocli.version>
-    <!-- The version that jetcd's Vert.x is made for. -->
-    <netty.version>4.2.15.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <progressbar.version>0.10.2</progressbar.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>

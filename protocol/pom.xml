@@ -33,7 +33,7 @@
             <binaryMavenPlugin>
               <groupId>io.grpc</groupId>
               <artifactId>protoc-gen-grpc-java</artifactId>
-              <version>${grpc.generator.version}</version>
+              <version>${grpc.version}</version>
               <!-- Leaves out an annotation from a module that Java no longer has. -->
               <options>@generated=omit</options>
             </binaryMavenPlugin>
