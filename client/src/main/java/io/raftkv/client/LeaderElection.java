@@ -55,6 +55,7 @@ public final class LeaderElection {
                     ProclaimRequest.newBuilder()
                         .setName(lock.name())
                         .setLease(leadership.lease().id())
+                        .setToken(leadership.token())
                         .setValue(Messages.bytes(ByteSequence.utf8(value)))
                         .build(),
                     response -> Contender.of(response.getLeader())),

@@ -45,7 +45,7 @@ final class ElectionService extends LeaderElectionGrpc.LeaderElectionImplBase {
                     .proclaim(
                         messages.name(request.getName()),
                         LockMessages.lease(request.getLease()),
-                        Locks.ANY_TOKEN,
+                        request.getToken(),
                         LockMessages.value(request.getValue())),
                 reply ->
                     ProclaimResponse.newBuilder()
@@ -86,7 +86,7 @@ final class ElectionService extends LeaderElectionGrpc.LeaderElectionImplBase {
                     .release(
                         messages.name(request.getName()),
                         LockMessages.lease(request.getLease()),
-                        Locks.ANY_TOKEN),
+                        request.getToken()),
                 reply ->
                     ResignResponse.newBuilder().setResigned(LockMessages.done(reply)).build()));
   }

@@ -43,7 +43,7 @@ final class LockService extends LockGrpc.LockImplBase {
                     .release(
                         messages.name(request.getName()),
                         LockMessages.lease(request.getLease()),
-                        Locks.ANY_TOKEN),
+                        request.getToken()),
                 reply ->
                     UnlockResponse.newBuilder().setReleased(LockMessages.done(reply)).build()));
   }

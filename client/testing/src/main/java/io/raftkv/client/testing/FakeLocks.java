@@ -100,9 +100,16 @@ final class FakeLocks {
   }
 
   UnlockResponse unlock(UnlockRequest request) {
+    boolean isMeant =
+        queue(request.getName()).stream()
+            .anyMatch(contender -> is(contender, request.getLease(), request.getToken()));
     return UnlockResponse.newBuilder()
-        .setReleased(remove(request.getName(), request.getLease()))
+        .setReleased(isMeant && remove(request.getName(), request.getLease()))
         .build();
+  }
+
+  private static boolean is(Contender contender, long lease, long token) {
+    return contender.getLease() == lease && (token == 0 || contender.getToken() == token);
   }
 
   GetQueueResponse queue(GetQueueRequest request) {
@@ -116,7 +123,7 @@ final class FakeLocks {
 
   ProclaimResponse proclaim(ProclaimRequest request) {
     Contender first = first(request.getName());
-    if (first == null || first.getLease() != request.getLease()) {
+    if (first == null || !is(first, request.getLease(), request.getToken())) {
       throw lost();
     }
     keys.put(first.getKey(), request.getValue(), 0, request.getLease());
