@@ -10,6 +10,7 @@ module io.raftkv.adapters.keys {
   requires software.amazon.awssdk.http;
   requires software.amazon.awssdk.http.urlconnection;
   requires software.amazon.awssdk.identity.spi;
+  requires software.amazon.awssdk.profiles;
   requires software.amazon.awssdk.regions;
   requires software.amazon.awssdk.retries.api;
   requires software.amazon.awssdk.services.kms;

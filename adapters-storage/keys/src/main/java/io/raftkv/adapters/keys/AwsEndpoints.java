@@ -6,6 +6,9 @@ import java.util.Locale;
 import java.util.Optional;
 import software.amazon.awssdk.awscore.endpoint.AwsClientEndpointProvider;
 import software.amazon.awssdk.core.SdkSystemSetting;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
+import software.amazon.awssdk.profiles.ProfileProperty;
 
 /**
  * The check of the endpoints that the SDK finds by itself: in system properties, the environment, a
@@ -25,7 +28,7 @@ final class AwsEndpoints {
 
   /** Fails if the token and the credentials of a role would travel in plain text. */
   static void checkSts() throws IOException {
-    if (mayAssumeRole()) {
+    if (assumesRole()) {
       var _ = checked("Sts");
     }
   }
@@ -53,10 +56,17 @@ final class AwsEndpoints {
     return "AWS_ENDPOINT_URL_" + service.toUpperCase(Locale.ROOT);
   }
 
-  /** Returns whether the SDK may ask STS for credentials. It prefers keys in the environment. */
-  private static boolean mayAssumeRole() {
-    return !isSet(SdkSystemSetting.AWS_ACCESS_KEY_ID)
-        || !isSet(SdkSystemSetting.AWS_SECRET_ACCESS_KEY);
+  /** Returns whether the SDK gets its credentials from STS. It prefers keys in the environment. */
+  private static boolean assumesRole() {
+    if (isSet(SdkSystemSetting.AWS_ACCESS_KEY_ID)
+        && isSet(SdkSystemSetting.AWS_SECRET_ACCESS_KEY)) {
+      return false;
+    }
+    return isSet(SdkSystemSetting.AWS_WEB_IDENTITY_TOKEN_FILE)
+        || ProfileFile.defaultProfileFile()
+            .profile(ProfileFileSystemSetting.AWS_PROFILE.getStringValueOrThrow())
+            .flatMap(profile -> profile.property(ProfileProperty.ROLE_ARN))
+            .isPresent();
   }
 
   private static boolean isSet(SdkSystemSetting setting) {

@@ -103,6 +103,7 @@ final class AwsEndpointsTest {
         notPrivate);
     assertRefused("STS");
     configure(keys, notPrivate);
+    AwsEndpoints.checkSts();
     set("aws.webIdentityTokenFile", folder.resolve("token").toString());
     assertRefused("STS");
     set("aws.accessKeyId", "a");
