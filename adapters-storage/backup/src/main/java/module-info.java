@@ -9,7 +9,6 @@ module io.raftkv.adapters.backup {
   requires software.amazon.awssdk.core;
   requires software.amazon.awssdk.http;
   requires software.amazon.awssdk.http.urlconnection;
-  requires software.amazon.awssdk.profiles;
   requires software.amazon.awssdk.regions;
   requires software.amazon.awssdk.services.s3;
   requires static transitive org.jspecify;

@@ -30,10 +30,6 @@ public record S3Access(Optional<URI> endpoint, Optional<String> region) {
   }
 
   S3Client client() {
-    if (endpoint.isEmpty()) {
-      AwsEndpoints.checkS3();
-    }
-    AwsEndpoints.checkSts();
     S3ClientBuilder builder =
         S3Client.builder()
             .httpClientBuilder(UrlConnectionHttpClient.builder())

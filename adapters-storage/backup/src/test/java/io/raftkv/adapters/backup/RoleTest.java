@@ -1,7 +1,6 @@
 package io.raftkv.adapters.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -9,18 +8,17 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests access to S3 by the role of an EKS pod. The SDK exchanges the pod's token for credentials.
@@ -69,29 +67,6 @@ final class RoleTest {
 
   @Test
   void readsTheBucketByTheRoleOfThePod() throws IOException {
-    list("http", null);
-    assertEquals(2, requests.size(), requests::toString);
-    assertTrue(
-        requests.getFirst().contains("WebIdentityToken=token-of-the-pod"), requests::toString);
-    assertTrue(requests.getLast().contains("Credential=KEYOFTHEROLE/"), requests::toString);
-  }
-
-  /** The scheme ftp stands for all that is not private, so that each URL stays on loopback. */
-  @ParameterizedTest
-  @CsvSource({"ftp, , STS", "http, ftp, S3"})
-  void refusesAnEndpointOfTheEnvironmentThatIsNotPrivate(
-      String sts, @Nullable String s3, String service) {
-    String message = assertThrows(IOException.class, () -> list(sts, s3)).toString();
-    assertTrue(message.contains("the endpoint of " + service + " must be a URL with"), message);
-    assertEquals(List.of(), requests);
-  }
-
-  /**
-   * Lists the bucket, with these schemes in the endpoints of the system properties.
-   *
-   * @param s3 null to name the endpoint in the settings of RaftKV
-   */
-  private void list(String sts, @Nullable String s3) throws IOException {
     HttpServer server =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.createContext("/", this::answer);
@@ -105,18 +80,18 @@ final class RoleTest {
             Files.writeString(folder.resolve("token"), "token-of-the-pod").toString(),
             "aws.region",
             "eu-central-1",
-            "aws.disableEc2Metadata",
-            "true",
-            "aws.endpointUrlS3",
-            url.replace("http", s3 == null ? "ftp" : s3),
             "aws.endpointUrlSts",
-            url.replace("http", sts));
+            url);
     settings.forEach(System::setProperty);
     try {
-      S3Access access = S3Access.of(s3 == null ? url : "", "");
+      S3Access access = new S3Access(Optional.of(URI.create(url)), Optional.empty());
       assertEquals(List.of(), PlaceAddress.parse("s3://backups/prod").open(access).list());
     } finally {
       server.stop(0);
     }
+    assertEquals(2, requests.size(), requests::toString);
+    assertTrue(
+        requests.getFirst().contains("WebIdentityToken=token-of-the-pod"), requests::toString);
+    assertTrue(requests.getLast().contains("Credential=KEYOFTHEROLE/"), requests::toString);
   }
 }
