@@ -18,8 +18,8 @@ import java.util.UUID;
  * Converts users, API keys, roles and scopes. Methods that read messages throw {@link CallFault}.
  */
 final class AccessMessages {
-  /** The number of {@code ROLE_NONE}, which only users can have. */
-  private static final int NO_ROLE = 4;
+  /** The role that only users can have. */
+  private static final io.raftkv.protocol.v1.Role NO_ROLE = io.raftkv.protocol.v1.Role.ROLE_NONE;
 
   private AccessMessages() {}
 
@@ -27,7 +27,7 @@ final class AccessMessages {
     return User.newBuilder()
         .setId(user.id().toString())
         .setName(user.name())
-        .setRoleValue(user.hasNoRole() ? NO_ROLE : role(user.role()).getNumber())
+        .setRole(user.hasNoRole() ? NO_ROLE : role(user.role()))
         .addAllScopes(scopes(user.scope()))
         .setRoot(root(user.scope()))
         .setDisabled(user.disabled())
@@ -68,12 +68,13 @@ final class AccessMessages {
       case ROLE_READ -> Role.READ;
       case ROLE_WRITE -> Role.WRITE;
       case ROLE_ADMIN -> Role.ADMIN;
-      default -> throw CallFault.invalid("invalid_role", "role is one of read, write and admin");
+      case ROLE_NONE, ROLE_UNSPECIFIED, UNRECOGNIZED ->
+          throw CallFault.invalid("invalid_role", "role is one of read, write and admin");
     };
   }
 
   static Accounts.NewUser newUser(AddUserRequest request, int maxKeyBytes) {
-    boolean hasNoRole = request.getRoleValue() == NO_ROLE;
+    boolean hasNoRole = request.getRole() == NO_ROLE;
     Role role = hasNoRole ? Role.READ : role(request.getRole());
     Scope scope = scope(request.getScopesList(), request.getRoot(), maxKeyBytes);
     if (hasNoRole && !scope.isAll()) {
@@ -86,7 +87,7 @@ final class AccessMessages {
   }
 
   static boolean removesRole(SetUserRoleRequest request) {
-    return request.getRoleValue() == NO_ROLE;
+    return request.getRole() == NO_ROLE;
   }
 
   private static List<ByteString> scopes(Scope scope) {

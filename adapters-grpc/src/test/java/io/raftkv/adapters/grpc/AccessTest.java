@@ -147,17 +147,16 @@ final class AccessTest {
 
   @Test
   void aUserWithoutARoleIsShownAsThatAndGetsNoHiddenRole() {
-    int none = 4;
+    Role none = Role.ROLE_NONE;
     String id = add("ben", Role.ROLE_WRITE).getId();
     SetUserRoleRequest.Builder request = SetUserRoleRequest.newBuilder().setId(id);
-    assertEquals(
-        none, admin().setUserRole(request.setRoleValue(none).build()).getUser().getRoleValue());
+    assertEquals(none, admin().setUserRole(request.setRole(none).build()).getUser().getRole());
     assertEquals(
         "INVALID_ARGUMENT invalid_role",
         codes(() -> admin().setUserRole(request.setRole(Role.ROLE_WRITE).build())));
     AddUserRequest eve =
-        AddUserRequest.newBuilder().setName("eve").setPassword(PASSWORD).setRoleValue(none).build();
-    assertEquals(none, admin().addUser(eve).getUser().getRoleValue());
+        AddUserRequest.newBuilder().setName("eve").setPassword(PASSWORD).setRole(none).build();
+    assertEquals(none, admin().addUser(eve).getUser().getRole());
   }
 
   @Test
