@@ -232,6 +232,7 @@ final class ReleaseRecorder {
             + PASSWORD
             + "\",\"role\":\"write\",\"root\":\"b/\"}";
     assertEquals(201, client.call("POST", "/auth/users", rooted, admin).status());
+    grantAsTenant(client);
     assertEquals(
         2, client.call("POST", "/auth/users/" + id + "/disable", "", admin).status() / 100);
     String key =
@@ -263,6 +264,14 @@ final class ReleaseRecorder {
     assertEquals(204, client.call("DELETE", "/keys/a", "", "X-API-Key", key).status());
     changeManyKeys(client, key);
     return key;
+  }
+
+  /** Grants a lease that belongs to a root, which needs batches of format 5. */
+  private static void grantAsTenant(ServerClient client) throws IOException {
+    String token = postForField(client, 200, "/auth/login", login("bob", PASSWORD), "token");
+    String lease = "{\"ttl\":\"8760h\",\"id\":\"b1\"}";
+    assertEquals(
+        201, client.call("POST", "/leases", lease, "Authorization", "Bearer " + token).status());
   }
 
   /** Sends the commands that need batches of format 3, for a user with this id. */
