@@ -1,6 +1,7 @@
 package io.raftkv.adapters.grpc;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
@@ -87,6 +88,6 @@ final class Fields {
   }
 
   static ByteString bytes(Value value) {
-    return ByteString.copyFrom(value.asReadOnlyBuffer());
+    return UnsafeByteOperations.unsafeWrap(value.unsafeArray());
   }
 }

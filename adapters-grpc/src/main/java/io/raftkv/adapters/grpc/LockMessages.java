@@ -106,7 +106,7 @@ record LockMessages(int maxKeyBytes) {
         .setLease(contender.lease())
         .setToken(contender.token())
         .setRevision(contender.revision())
-        .setValue(UnsafeByteOperations.unsafeWrap(contender.value().asReadOnlyBuffer()))
+        .setValue(UnsafeByteOperations.unsafeWrap(contender.value().unsafeArray()))
         .build();
   }
 }

@@ -41,6 +41,14 @@ public final class Value implements Comparable<Value> {
     return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
   }
 
+  /**
+   * Returns the value's own array, which nobody may modify. It is for libraries that would copy a
+   * read-only buffer, as Protocol Buffers does.
+   */
+  public byte[] unsafeArray() {
+    return bytes;
+  }
+
   /** Appends the bytes to the buffer. */
   public void writeTo(ByteBuffer target) {
     target.put(bytes);

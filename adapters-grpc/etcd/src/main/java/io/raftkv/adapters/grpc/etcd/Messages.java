@@ -60,7 +60,7 @@ final class Messages {
             .setVersion(versioned.version())
             .setLease(versioned.lease());
     if (withValue && versioned.value().size() > 0) {
-      message.setValue(UnsafeByteOperations.unsafeWrap(versioned.value().asReadOnlyBuffer()));
+      message.setValue(UnsafeByteOperations.unsafeWrap(versioned.value().unsafeArray()));
     }
     return message.build();
   }

@@ -13,7 +13,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.application.api.AnswerBudget;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.Retention;
+import io.raftkv.domain.state.VersionedValue;
 import io.raftkv.protocol.etcd.DeleteRangeRequest;
 import io.raftkv.protocol.etcd.KVGrpc;
 import io.raftkv.protocol.etcd.PutRequest;
@@ -100,6 +103,15 @@ final class LargeAnswersTest {
 
   private long count() {
     return kv.range(ALL.toBuilder().setCountOnly(true).build()).getCount();
+  }
+
+  @Test
+  void responseSharesItsValuesWithTheStore() {
+    byte[] bytes = new byte[VALUE_BYTES];
+    VersionedValue stored = VersionedValue.copy(Value.wrap(bytes), 1, 1, 1, 0, 0);
+    ByteString shown = Messages.keyValue(Key.of("k"), stored, true).getValue();
+    bytes[0] = 1;
+    assertEquals(1, shown.byteAt(0), "a copy of a full store does not fit into the heap");
   }
 
   @Test
