@@ -36,6 +36,8 @@ final class Faults {
   static final Status INVALID_TOKEN = fault(Status.UNAUTHENTICATED, "invalid auth token");
   static final Status DENIED = fault(Status.PERMISSION_DENIED, "permission denied");
   static final Status NO_LEADER = fault(Status.UNAVAILABLE, "no leader");
+  static final Status NOT_CAUGHT_UP =
+      fault(Status.UNAVAILABLE, "this node has not caught up since its start; retry later");
   static final Status TIMED_OUT = fault(Status.UNAVAILABLE, "request timed out");
   static final Status STOPPED = fault(Status.UNAVAILABLE, "server stopped");
   static final Status TOO_MANY_REQUESTS = fault(Status.RESOURCE_EXHAUSTED, "too many requests");

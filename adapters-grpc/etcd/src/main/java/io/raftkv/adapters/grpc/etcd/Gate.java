@@ -15,6 +15,7 @@ import io.raftkv.adapters.grpc.DeferredListener;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Credentials;
 import io.raftkv.application.api.NodeInspection;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.edge.Admission;
 import io.raftkv.application.edge.CertificateName;
 import io.raftkv.application.edge.Entrance;
@@ -74,12 +75,25 @@ final class Gate implements ServerInterceptor {
         node.whenCaughtUp().thenApply(Optional::ofNullable),
         refusal -> {
           if (refusal.isPresent()) {
-            return refuse(call, Faults.of(refusal.get()));
+            return refuse(call, notCaughtUp(call, refusal.get(), needsLeader));
           }
           hasCaughtUp = true;
           return admit(call, headers, next, needsLeader);
         });
     return deferred;
+  }
+
+  /**
+   * Returns the error of a call that has waited in vain. Clients open a stream of requests again
+   * only after UNAVAILABLE, and end their watches for good if its text is "no leader".
+   */
+  private static Status notCaughtUp(ServerCall<?, ?> call, Refusal why, boolean needsLeader) {
+    Status status = Faults.of(why);
+    boolean endsWatches =
+        why == Refusal.NO_LEADER ? !needsLeader : status.getCode() != Status.Code.UNAVAILABLE;
+    return endsWatches && !call.getMethodDescriptor().getType().clientSendsOneMessage()
+        ? Faults.NOT_CAUGHT_UP
+        : status;
   }
 
   private <Q, R> ServerCall.Listener<Q> admit(

@@ -2,11 +2,16 @@ package io.raftkv.adapters.grpc.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.stub.StreamObserver;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.protocol.etcd.CompactionRequest;
 import io.raftkv.protocol.etcd.DeleteRangeRequest;
 import io.raftkv.protocol.etcd.KVGrpc;
@@ -19,6 +24,7 @@ import io.raftkv.protocol.etcd.WatchResponse;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -85,6 +91,23 @@ final class WatchTest {
     return response.getEventsList().stream()
         .map(event -> event.getType() + " " + event.getKv().getKey().toStringUtf8())
         .collect(Collectors.joining(", "));
+  }
+
+  @Test
+  void aNodeThatHasNotCaughtUpRefusesAStreamSoThatClientsOpenItAgain() throws IOException {
+    try (ServedEtcd started = new ServedEtcd()) {
+      for (Refusal why : List.of(Refusal.NO_LEADER, Refusal.DISK_FULL)) {
+        started.caughtUp = CompletableFuture.completedFuture(why);
+        Status status = endOfStream(started);
+        assertEquals(Status.Code.UNAVAILABLE, status.getCode());
+        assertNotEquals(Faults.NO_LEADER.getDescription(), status.getDescription());
+      }
+    }
+  }
+
+  private static Status endOfStream(ServedEtcd node) {
+    var call = WatchGrpc.newBlockingV2Stub(node.channel).watch();
+    return assertThrows(StatusException.class, call::read).getStatus();
   }
 
   @Test
