@@ -31,6 +31,7 @@ import io.raftkv.domain.shard.Move;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -267,6 +268,67 @@ final class ShardMovesTest extends ShardsTestCase {
     step(new ShardStep.Merge(id, 0));
     finish(id);
     assertEquals(Value.of("2"), get("m1"));
+  }
+
+  /** Returns the tasks of so many moves, which have not run yet. */
+  private List<Runnable> tasks(int count) {
+    List<Runnable> tasks = new ArrayList<>();
+    await(
+        "the moves are due",
+        () -> {
+          mover.start(tasks::add);
+          return tasks.size() == count;
+        });
+    return tasks;
+  }
+
+  @Test
+  void aMergeThatIsCancelledWhileItWaitsDoesNotBeginAgain() throws InterruptedException {
+    long id = split(range("m", "n"));
+    long neighbour = split(range("n", "p"));
+    step(new ShardStep.Merge(id, 0));
+    List<Runnable> waiting = tasks(1);
+    assertEquals(new Shards.Reply.Begun(id), cancel(id));
+    merge(neighbour, id);
+    waiting.forEach(Runnable::run);
+    assertEquals(Shard.Stage.SERVING, groups.map().live().getFirst().stage());
+  }
+
+  private void keepAnOldNode() {
+    groups.fail(
+        0,
+        batch ->
+            has(batch, ShardStep.KeepLapsed.class) || has(batch, ShardStep.Renumber.class)
+                ? new AppendReply.Refused(Refusal.UPGRADING)
+                : null);
+  }
+
+  @Test
+  void withAnOldNodeNoMoveOvertakesAnother() throws InterruptedException {
+    keepAnOldNode();
+    List<Long> ids = List.of(split(range("m", "n")), split(range("x", "y")));
+    ids.forEach(id -> step(new ShardStep.Merge(id, 0)));
+    List<Runnable> moves = tasks(2);
+    long attempt = state(0).territory().attempt();
+    moves.getLast().run(); // another node may be running the first one
+    assertEquals(attempt, state(0).territory().attempt());
+    moves.getFirst().run();
+    finish(0);
+  }
+
+  @Test
+  void withAnOldNodeALostAnswerToTheLastStepCostsNoNewCopy() {
+    keepAnOldNode();
+    long id = add(range("m", "n"));
+    AtomicBoolean isLost = new AtomicBoolean();
+    groups.fail(
+        id,
+        batch ->
+            has(batch, ShardStep.Hold.class) && !isLost.getAndSet(true)
+                ? new AppendReply.Unknown("no answer")
+                : null);
+    finish(id);
+    assertEquals(1, state(id).territory().attempt());
   }
 
   @Test

@@ -75,11 +75,8 @@ record DistantPlace(DistantGroups groups, Shard shard) implements Place {
    */
   private static boolean isRepeatable(Command.Internal command) {
     return switch (command) {
-      case Command.ForClaims(ClaimStep.Commit _),
-          Command.ForShards(ShardStep.Adopt _),
-          Command.ForShards(ShardStep.Append _),
-          Command.ForShards(ShardStep.Discard _) ->
-          false;
+      case Command.ForClaims(ClaimStep.Commit _) -> false;
+      case Command.ForShards(ShardStep step) -> !step.canUndoLaterSteps();
       default -> true;
     };
   }

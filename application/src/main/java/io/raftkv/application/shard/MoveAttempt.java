@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A group refuses steps with a lower number than the highest that it knows. So the attempt gets
  * a higher number if another move of the same group has overtaken it. It also does after a step
- * with an unknown outcome, which must not arrive after the steps that follow it.
+ * that copies keys with an unknown outcome, which must not arrive after the steps that follow it.
  */
 final class MoveAttempt {
   private static final Duration PAUSE = Duration.ofMillis(10);
@@ -68,7 +68,8 @@ final class MoveAttempt {
       throws Stopped, InterruptedException {
     int refusals = 0;
     while (true) {
-      switch (group.submit(new Command.ForShards(step.apply(number))).join()) {
+      ShardStep next = step.apply(number);
+      switch (group.submit(new Command.ForShards(next)).join()) {
         case WriteReply.Applied(Outcome.ShardStepDone done) -> {
           progress.run();
           return done;
@@ -85,7 +86,7 @@ final class MoveAttempt {
             throw new Stopped("some nodes are too old for a step; upgrade all, or cancel the move");
         case WriteReply.Unknown(String reason) -> {
           pause();
-          if (table != null && !renumber()) {
+          if (table != null && next.canUndoLaterSteps() && !renumber()) {
             throw new Stopped("the outcome of a step is unknown: " + reason);
           }
         }

@@ -1,6 +1,7 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.service.RecentBarrier;
 import io.raftkv.domain.command.Command;
@@ -132,7 +133,9 @@ public final class ShardMover {
 
   private void look(Shard shard, LocalPlace source) throws InterruptedException {
     try {
-      if (shard.attempt() > 0 || hasFormed(shard)) {
+      if (serves(source, shard) && groups.map().followsAnother(shard) && !mayOvertake()) {
+        failedNanos.put(shard.id(), System.nanoTime());
+      } else if (shard.attempt() > 0 || hasFormed(shard)) {
         if (serves(source, shard)) {
           turns.take(shard);
         }
@@ -146,6 +149,17 @@ public final class ShardMover {
     } finally {
       turns.end(shard);
     }
+  }
+
+  /**
+   * Returns whether all nodes know the step by which an overtaken move goes on. Until then, two
+   * moves of one group at different nodes would stop each other again and again. The step that is
+   * tried here has the same format, and every move takes it anyway.
+   */
+  private boolean mayOvertake() {
+    Command.Internal probe = new Command.ForShards(new ShardStep.KeepLapsed());
+    return groups.first().stateMachine().territory().keepsLapsed()
+        || LocalPlace.first(groups).submit(probe).join() instanceof WriteReply.Applied;
   }
 
   /** Returns whether the table still has the move that this row describes. */
@@ -222,6 +236,7 @@ public final class ShardMover {
             led(source.id()) != null && isUnderWay(shard) && nodesOf(shard.target()).equals(nodes);
     Place first = LocalPlace.first(groups);
     MoveAttempt ofTable = MoveAttempt.fixed(0, mayGoOn);
+    ofTable.check(); // the next step could begin a merge again that was cancelled during the wait
     long number =
         ofTable.submit(first, _ -> new ShardStep.Advance(shard.id(), shard.stage(), true)).number();
     Place target = target(shard);

@@ -17,6 +17,8 @@ public final class ShardMap {
 
   private static final Comparator<@Nullable Key> FIRST_TO_LAST =
       Comparator.nullsFirst(Comparator.naturalOrder());
+  private static final Comparator<Shard> OLDEST_FIRST =
+      Comparator.comparingLong(Shard::sinceMillis).thenComparingLong(Shard::id);
 
   private final List<Shard> all;
   private final List<Shard> live;
@@ -148,6 +150,13 @@ public final class ShardMap {
   /** Returns whether the keys of the shard may move now, since it depends on no other split. */
   public boolean hasTurn(Shard shard) {
     return shard.isMoving() && live.stream().noneMatch(other -> dependsOn(shard, other));
+  }
+
+  /** Returns whether an earlier move to or from the shard's partner is under way. */
+  public boolean followsAnother(Shard shard) {
+    return live.stream()
+        .anyMatch(
+            other -> other.occupies(shard.partner()) && OLDEST_FIRST.compare(other, shard) < 0);
   }
 
   private boolean dependsOn(Shard later, Shard earlier) {

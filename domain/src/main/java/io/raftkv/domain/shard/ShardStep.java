@@ -184,6 +184,11 @@ public sealed interface ShardStep {
     }
   }
 
+  /** Returns whether the step does harm if it arrives after later steps of its attempt. */
+  default boolean canUndoLaterSteps() {
+    return this instanceof Adopt || this instanceof Append || this instanceof Discard;
+  }
+
   /** Returns the approximate size in memory and in the log, in bytes. */
   default int approximateBytes() {
     return switch (this) {
