@@ -46,7 +46,7 @@ final class ElectCommand implements Callable<Integer> {
   @Option(
       names = "--grace",
       description =
-          "time that the command has to end itself after a signal or a lost leadership; default ${DEFAULT-VALUE}")
+          "time that the command has to end itself if it leads no more; default ${DEFAULT-VALUE}")
   private String grace = "10s";
 
   @Option(

@@ -19,7 +19,8 @@ final class GuardedProcess {
   /**
    * Creates a runner.
    *
-   * @param grace the time between the request to end and the forced end of a command
+   * @param grace the time until processes are killed: from the loss of the lock, or from the end of
+   *     a command that was asked to end
    * @param leavesRunning whether processes may run on after a command that has ended by itself
    */
   GuardedProcess(KvCli cli, Duration grace, boolean leavesRunning) {
@@ -67,7 +68,8 @@ final class GuardedProcess {
     private final ProcessTree tree;
     private final String name;
     private final Contention contention;
-    private @Nullable Long terminatedAtNanos;
+    private boolean isTerminated;
+    private @Nullable Long graceBeganNanos;
     private boolean isLockLost;
     private boolean hasCtrlC;
     private int pollsAfterExit;
@@ -84,9 +86,9 @@ final class GuardedProcess {
         if (hasExited && hasCtrlC) {
           terminate(); // a script's background processes ignore Ctrl-C
         }
-        Long terminatedAt = terminatedAtNanos;
-        if (terminatedAt != null) {
-          if (Duration.ofNanos(System.nanoTime() - terminatedAt).compareTo(grace) >= 0) {
+        if (isTerminated) {
+          // While the lock is held, the command may clean up for as long as it needs.
+          if ((isLockLost || hasExited) && isGraceOver()) {
             tree.kill();
           }
         } else if (hasExited && leavesRunning) {
@@ -97,10 +99,18 @@ final class GuardedProcess {
                   .formatted(name, tree.ids()));
         }
         boolean endsSoon =
-            terminatedAt != null || (hasExited && pollsAfterExit < POLLS_BEFORE_HINT);
+            isTerminated || (hasExited && pollsAfterExit < POLLS_BEFORE_HINT);
         handle(signals.poll(endsSoon ? SHORT_POLL : LONG_POLL));
       }
       return new Ended(tree.command().exitValue(), isLockLost);
+    }
+
+    /** Returns whether the grace has passed since the first call. */
+    private boolean isGraceOver() {
+      long now = System.nanoTime();
+      long began = graceBeganNanos == null ? now : graceBeganNanos;
+      graceBeganNanos = began;
+      return Duration.ofNanos(now - began).compareTo(grace) >= 0;
     }
 
     private void handle(@Nullable Object event) {
@@ -113,6 +123,8 @@ final class GuardedProcess {
         // The terminal sends Ctrl-C to the command as well, which may handle it and go on.
         if (signal.name().equals("INT") && cli.isTerminal()) {
           hasCtrlC = true;
+        } else if (isTerminated) {
+          tree.command().destroy(); // many programs end at once at the second signal
         } else {
           terminate();
         }
@@ -121,8 +133,8 @@ final class GuardedProcess {
 
     /** Asks the processes to end. Only once, so that those that clean up are not disturbed. */
     private void terminate() {
-      if (terminatedAtNanos == null) {
-        terminatedAtNanos = System.nanoTime();
+      if (!isTerminated) {
+        isTerminated = true;
         tree.terminate();
       }
     }

@@ -40,7 +40,7 @@ final class LockCommand implements Callable<Integer> {
   @Option(
       names = "--grace",
       description =
-          "time that the command has to end itself after a signal or a lost lock; default ${DEFAULT-VALUE}")
+          "time that the command has to end itself if the lock is lost; default ${DEFAULT-VALUE}")
   private String grace = "10s";
 
   @Option(

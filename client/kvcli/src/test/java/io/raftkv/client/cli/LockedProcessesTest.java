@@ -86,8 +86,29 @@ final class LockedProcessesTest {
   @ParameterizedTest
   @ValueSource(strings = {CHILD, ORPHAN, IGNORES_SIGTERM})
   void aSignalEndsAllProcessesBeforeTheLockIsFree(String start) throws IOException {
-    Ended ended = run(start + "; kill -TERM $PPID; exec sleep 60", "elect");
-    assertEquals(start.equals(IGNORES_SIGTERM) ? 137 : 143, ended.code(), ended.toString());
+    Ended ended = run(start + "; trap - TERM; kill -TERM $PPID; exec sleep 60", "elect");
+    assertEquals(143, ended.code(), ended.toString());
+    assertEquals(List.of(false), releases);
+  }
+
+  @Test
+  void afterASignalTheCommandMayCleanUpForLongerThanTheGrace() throws IOException {
+    String script = "trap 'sleep 0.6 && exit 7' TERM; " + CHILD + "; kill -TERM $PPID; wait";
+    assertEquals(7, run(script, "lock").code());
+    assertEquals(List.of(false), releases);
+  }
+
+  @Test
+  void aSecondSignalReachesTheCommand() throws IOException {
+    String first = "trap \"trap 'exit 7' TERM; kill -TERM $PPID\" TERM; kill -TERM $PPID; ";
+    assertEquals(7, run(first + "while [ $((i += 1)) -lt 50 ]; do sleep 0.1; done", "lock").code());
+  }
+
+  @Test
+  void aLostLockEndsACommandThatIgnoredASignal() throws IOException {
+    losesLock = true;
+    String script = "trap '' TERM; kill -TERM $PPID; " + CHILD + "; exec sleep 60";
+    assertEquals(CliFault.REFUSED, run(script, "lock").code());
     assertEquals(List.of(false), releases);
   }
 
