@@ -11,8 +11,8 @@
 {{- fail (printf "%[1]s.existingSecret has no effect alone; set %[1]s.enabled to true, or to false to leave the secret unused" $section) }}
 {{- end }}
 {{- end }}
-{{- if and .Values.tls.clientCertificates (not .Values.tls.enabled) }}
-{{- fail "tls.clientCertificates has no effect without TLS; set tls.enabled to true, or tls.clientCertificates to false" }}
+{{- if and .Values.tls.clientCertificates (not (kindIs "bool" .Values.tls.enabled)) }}
+{{- fail "tls.clientCertificates has no effect alone; set tls.enabled to true, or to false to leave it unused" }}
 {{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
