@@ -302,7 +302,8 @@ final class KubernetesTest {
               assertTrue(String.valueOf(refusal.getMessage()).contains(remedy), values);
             });
     assertEquals(
-        Chart.render("db", ""), Chart.render("db", "tls: {enabled: false, existingSecret: a, clientCertificates: true}"));
+        Chart.render("db", ""),
+        Chart.render("db", "tls: {enabled: false, existingSecret: a, clientCertificates: true}"));
   }
 
   /** Checks that the manifests for users without Helm are the chart with its defaults. */

@@ -126,6 +126,8 @@ final class ConsoleIT {
     assertEquals("rgb(179, 38, 30)", browser.colour("m1, m2, m3"));
     browser.awaitText("version 9.8.7, up 1d 1h");
     browser.awaitText("1 MiB of 1 GiB");
+    browser.answer(PretendedCluster.of("", ",\"quota_bytes\":0", "follower", "leader", "follower"));
+    browser.awaitNoText("Memory for keys");
   }
 
   @Test

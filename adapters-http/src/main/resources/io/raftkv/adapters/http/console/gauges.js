@@ -37,9 +37,11 @@ export function gauges(signal) {
     } catch (fault) {
       shut = fault.status >= 400 && fault.status < 500;
       if (shut) {
-        refill(content, el('p', { class: 'empty' }, fault.status === 404
-          ? 'This server keeps no metrics. It does with observability.metrics_enabled.'
-          : fault.message));
+        const reasons = {
+          403: 'The metrics are about the whole store, so you may not read them.',
+          404: 'This server keeps no metrics. It does with observability.metrics_enabled.',
+        };
+        refill(content, el('p', { class: 'empty' }, reasons[fault.status] ?? fault.message));
       }
       throw fault;
     }

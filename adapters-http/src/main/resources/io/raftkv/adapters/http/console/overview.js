@@ -88,8 +88,8 @@ class Facts {
     this.#numbers.term.parentElement.hidden = alone;
     this.#numbers.changes.parentElement.hidden = alone;
     refill(this.#numbers.keys, count(stats.key_count));
-    this.#numbers.memory.parentElement.hidden = own?.quota_bytes === undefined;
-    if (own?.quota_bytes !== undefined) { // older servers do not tell it
+    this.#numbers.memory.parentElement.hidden = !own?.quota_bytes;
+    if (own?.quota_bytes) { // older servers do not tell it, and a user with a root gets 0
       refill(this.#numbers.memory, `${bytes(own.size_bytes)} of ${bytes(own.quota_bytes)}`);
     }
     refill(this.#numbers.revision, count(stats.revision));

@@ -29,7 +29,7 @@ export function shardSection(signal, stopped) {
     section.hidden = live.length < 2;
     if (!section.hidden && now !== shown) { // otherwise selected text would be lost each time
       shown = now;
-      refill(summary, summarise(live.slice(1), nodes));
+      refill(summary, summarise(live.filter((shard) => shard.id !== 0), nodes));
       refill(table, head(nodes), el('tbody', {}, live.map((shard) => row(shard, nodes))));
     }
   });
@@ -40,7 +40,8 @@ function summarise(shards, nodes) {
   const leaderless = shards.filter((shard) => !shard.leader_id).length;
   const missing = shards.reduce((sum, shard) => sum + shard.missing_replicas, 0);
   return [
-    `${many(shards.length, 'shard')} and the first group on ${many(nodes.length, 'node')}.`,
+    // A user with a root sees only its own shards, and no nodes.
+    many(shards.length, 'shard') + (nodes.length === 0 ? '.' : ` and the first group on ${many(nodes.length, 'node')}.`),
     leaderless > 0 && `${many(leaderless, 'shard has', 'shards have')} no leader.`,
     missing > 0 && `${many(missing, 'replica is', 'replicas are')} missing.`,
   ].filter(Boolean).join(' ');

@@ -98,8 +98,7 @@ final class GuardedProcess {
               "The command has ended, but the lock %s stays until its processes %s have ended; see --leave-running"
                   .formatted(name, tree.ids()));
         }
-        boolean endsSoon =
-            isTerminated || (hasExited && pollsAfterExit < POLLS_BEFORE_HINT);
+        boolean endsSoon = isTerminated || (hasExited && pollsAfterExit < POLLS_BEFORE_HINT);
         handle(signals.poll(endsSoon ? SHORT_POLL : LONG_POLL));
       }
       return new Ended(tree.command().exitValue(), isLockLost);
