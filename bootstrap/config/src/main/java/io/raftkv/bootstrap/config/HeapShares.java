@@ -28,6 +28,9 @@ public record HeapShares(long heapBytes) {
   /** The additional memory of a cluster's node, for its newest log entries and for buffers. */
   private static final long NODE_BYTES = 32L << 20;
 
+  /** The regions for requests that are so large that each of their copies takes a whole one. */
+  private static final int REQUEST_REGIONS = 8;
+
   /** Returns the shares for this process and its garbage collector. */
   public static HeapShares ofThisProcess(Configuration configuration) {
     return of(Runtime.getRuntime().maxMemory(), regionBytes(), configuration);
@@ -46,15 +49,19 @@ public record HeapShares(long heapBytes) {
 
   /**
    * Returns how much of a heap values can fill. G1 gives whole regions to a value larger than half
-   * a region, so at worst half of the heap is lost. With the launcher's regions nothing is lost,
-   * because the {@link Footprint} of such a value counts its regions.
+   * a region, so at worst half of the heap is lost. With the launcher's regions, the {@link
+   * Footprint} of such a value counts its regions, and only those of requests under way are lost.
    *
    * @param regionBytes the size of a G1 region; 0 for other collectors
    * @param valueBytes the largest value
    */
   static long fillable(long heapBytes, long regionBytes, long valueBytes) {
-    boolean hasSmallRegions = regionBytes > 0 && regionBytes < Footprint.REGION_BYTES;
-    return hasSmallRegions && valueBytes >= regionBytes / 2 ? heapBytes / 2 : heapBytes;
+    if (regionBytes == 0 || valueBytes < regionBytes / 2) {
+      return heapBytes;
+    }
+    return regionBytes < Footprint.REGION_BYTES
+        ? heapBytes / 2
+        : Math.max(heapBytes / 2, heapBytes - REQUEST_REGIONS * regionBytes);
   }
 
   private static long regionBytes() {

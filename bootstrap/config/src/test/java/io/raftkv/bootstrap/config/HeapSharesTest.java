@@ -39,10 +39,11 @@ final class HeapSharesTest {
         HeapShares.fillable(2048 * MIB, 2 * MIB, MIB),
         "a value's header needs space, too");
     assertEquals(8192 * MIB, HeapShares.fillable(8192 * MIB, 4 * MIB, MIB));
+    assertEquals(512 * MIB, HeapShares.fillable(512 * MIB, 8 * MIB, 3 * MIB));
     assertEquals(
-        512 * MIB,
+        448 * MIB,
         HeapShares.fillable(512 * MIB, 8 * MIB, 8 * MIB),
-        "the launcher's regions are counted with each value");
+        "the launcher's regions are counted with each value, but requests need some, too");
   }
 
   @ParameterizedTest
