@@ -200,8 +200,8 @@ interface EndpointModule {
   }
 
   /**
-   * Returns the memory for requests: an eighth of the heap, but enough for eight of the largest
-   * requests.
+   * Returns the memory for requests: an eighth of the heap, but at least eight times the largest
+   * request.
    */
   private static long maxTransitBytes(int maxRequestBytes) {
     return Math.max(Runtime.getRuntime().maxMemory() / 8, 8L * maxRequestBytes);

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.http.message;
 
+import io.raftkv.domain.state.Footprint;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -63,13 +64,14 @@ final class BodyBuffer {
     long most = length == Framing.CHUNKED ? bytesMax + 1L : length;
     int wanted = (int) Math.min(most, Math.max(STEP_BYTES, 2L * position));
     boolean counts = counted > 0 || wanted > SMALL_BYTES;
+    long footprint = Footprint.ofValue(wanted);
     if (counts) {
-      count(wanted); // the old array counts as well until it has been copied
+      count(footprint); // the old array counts as well until it has been copied
     }
     memory = Arrays.copyOf(memory, wanted);
     bytes = ByteBuffer.wrap(memory).position(position).limit(position);
     if (counts) {
-      refund(counted - wanted);
+      refund(counted - footprint);
     }
   }
 

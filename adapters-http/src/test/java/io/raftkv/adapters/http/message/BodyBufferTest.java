@@ -43,6 +43,15 @@ final class BodyBufferTest {
   }
 
   @Test
+  void largeBodyCountsWithThePartOfTheHeapThatItLeavesUnusable() {
+    BodyBuffer buffer = new BodyBuffer(budget, 3 * MIB, 3 * MIB);
+    arrive(buffer, new byte[3 * MIB], new Random(1));
+    assertEquals(4L * MIB, budget.taken());
+    buffer.release();
+    assertEquals(0, budget.taken());
+  }
+
+  @Test
   void smallBodyCountsOnlyOnRequest() {
     BodyBuffer buffer = new BodyBuffer(budget, 100, MIB);
     arrive(buffer, new byte[60], new Random(1));
