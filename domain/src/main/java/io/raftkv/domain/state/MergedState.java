@@ -6,7 +6,6 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.ShardEntry;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +20,7 @@ import java.util.function.Predicate;
  */
 public final class MergedState implements StateSource {
   /** The time to live of a key's lease if nobody knows the true one any more. */
-  public static final Duration UNKNOWN_LEASE_TIME = Duration.ofMinutes(1);
+  public static final long UNKNOWN_LEASE_MILLIS = 60_000;
 
   private static final Comparator<Key> FIRST_TO_LAST =
       Comparator.nullsFirst(Comparator.naturalOrder());
@@ -112,7 +111,7 @@ public final class MergedState implements StateSource {
   }
 
   private Lease unknownLease(long id) {
-    return new Lease(id, UNKNOWN_LEASE_TIME.toMillis(), Math.max(1, frame.view().appliedIndex()));
+    return new Lease(id, UNKNOWN_LEASE_MILLIS, Math.max(1, frame.view().appliedIndex()));
   }
 
   @Override

@@ -95,7 +95,7 @@ final class WholeStore {
     if (withUnused) {
       after.forEach(lease -> kept.put(lease.id(), lease));
     }
-    Duration time = MergedState.UNKNOWN_LEASE_TIME;
+    Duration time = Duration.ofMillis(MergedState.UNKNOWN_LEASE_MILLIS);
     keys.stream()
         .map(entry -> entry.versioned().lease())
         .filter(id -> id != Command.NO_LEASE)
