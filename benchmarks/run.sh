@@ -48,7 +48,7 @@ fi
 # Use the same Java and the same JVM flags as the distribution for measurements within one process.
 . "$dist/bin/find-java"
 export JAVA_HOME="${JAVA%/bin/java}"
-g1=$(sed -n 's/.*collector="\(-XX:G1.*\) $collector".*/\1/p' "$dist/bin/kvstore")
+g1=$(sed -n 's/.*collector="\(-XX:G1.*\) $collector".*/\1/p' "$dist/bin/kvstore" | sed 's/\$region/8m/')
 flags=$(sed -n 's/^  $collector \(.*\) \\$/\1/p' "$dist/bin/kvstore" | sed 's/\$initial/96m/')
 [ -n "$g1" ] && [ -n "$flags" ] || fail "found no flags in $dist/bin/kvstore"
 flags="-XX:+UseG1GC $g1 $flags"

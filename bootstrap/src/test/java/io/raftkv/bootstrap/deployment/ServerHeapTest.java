@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.state.Footprint;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,25 @@ final class ServerHeapTest {
     assertEquals(
         expected.equals("-XX:+UseG1GC"),
         arguments.contains("-XX:G1HeapRegionSize=" + (Footprint.REGION_BYTES >> 20) + "m"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', --performance.max-request-size=4194303, -XX:G1HeapRegionSize=8m",
+    "'', --performance.max-request-size=4194304, -XX:G1HeapRegionSize=32m",
+    "-Xmx1g, --performance.max-request-size 8388608, -XX:G1HeapRegionSize=32m",
+    "-Xmx512m, --performance.max-request-size=8388608, -XX:+UseSerialGC",
+    "'', --config large.yaml, -XX:G1HeapRegionSize=32m",
+    "'', --config=comment.yaml, -XX:G1HeapRegionSize=8m",
+    "'', --config=missing.yaml, -XX:G1HeapRegionSize=8m"
+  })
+  void aServerForValuesOfHalfARegionGetsLargerRegions(String heap, String flags, String expected)
+      throws Exception {
+    Files.writeString(folder.resolve("large.yaml"), "performance:\n  max_request_size: 8388608\n");
+    Files.writeString(folder.resolve("comment.yaml"), "#  max_request_size: 8388608\n");
+    String[] command = ("dist/bin/kvstore " + flags).split(" ");
+    FakeJvm.Ended ended = jvm.run(folder, Map.of("KVSTORE_OPTS", heap), command);
+    assertTrue(ended.lines().contains(expected), ended::toString);
   }
 
   @Test
