@@ -31,7 +31,7 @@ record Answer(int status, HttpHeaders headers, Body body) {
 
   /** Returns the body as JSON, or a missing node if the body is not JSON. */
   JsonNode json() {
-    return JsonText.read(body.bytes());
+    return PlainJson.read(body.bytes());
   }
 
   /**

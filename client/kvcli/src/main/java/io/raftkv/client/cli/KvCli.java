@@ -140,7 +140,11 @@ public final class KvCli {
 
   /** Runs one command and returns its exit code. */
   int run(String... arguments) {
-    return execute(commands(), withHelp(List.of(arguments)).toArray(String[]::new));
+    List<String> words = withHelp(List.of(arguments));
+    CommandLine line = new CommandLine(this);
+    Subcommands.addFor(this, line, words);
+    hideInherited(configured(line));
+    return execute(line, words.toArray(String[]::new));
   }
 
   /** Returns the arguments with {@code --help} at the end instead of {@code help} before them. */
@@ -183,36 +187,12 @@ public final class KvCli {
 
   /** Creates the commands without hiding the common options that each of them accepts. */
   CommandLine commandsForCompletion() {
-    CommandLine line =
-        new CommandLine(this)
-            .addSubcommand(new GetCommand(this))
-            .addSubcommand(new KeyCommands.Put(this))
-            .addSubcommand(new KeyCommands.Delete(this))
-            .addSubcommand(new ListCommand(this))
-            .addSubcommand(new VersionCommands.Cas(this))
-            .addSubcommand(new VersionCommands.Ttl(this))
-            .addSubcommand(new NodeCommands.Stats(this))
-            .addSubcommand(new NodeCommands.Health(this))
-            .addSubcommand(new NodeCommands.Ready(this))
-            .addSubcommand(new NodeCommands.TakeSnapshot(this))
-            .addSubcommand(new BackupCommand(this))
-            .addSubcommand(new RestoreCommand())
-            .addSubcommand(new ExportCommand(this))
-            .addSubcommand(new ImportCommand(this))
-            .addSubcommand(new SessionCommands.Login(this))
-            .addSubcommand(new SessionCommands.Logout(this))
-            .addSubcommand(new BenchCommand(this))
-            .addSubcommand(new CompletionCommand(this))
-            .addSubcommand(new ShellCommand(this))
-            .addSubcommand(new TxnCommand(this))
-            .addSubcommand(new WatchCommand(this))
-            .addSubcommand(new LockCommand(this))
-            .addSubcommand(new ElectCommand(this))
-            .addSubcommand(LeaseCommands.group(this))
-            .addSubcommand(ClusterCommands.group(this))
-            .addSubcommand(ShardCommands.group(this))
-            .addSubcommand(UserCommands.group(this))
-            .addSubcommand(ApiKeyCommands.group(this));
+    CommandLine line = new CommandLine(this);
+    Subcommands.addAll(this, line);
+    return configured(line);
+  }
+
+  private CommandLine configured(CommandLine line) {
     addHelp(line);
     line.setExpandAtFiles(false); // an argument that begins with @ does not name a file
     line.setOut(new java.io.PrintWriter(out, true, StandardCharsets.UTF_8));
@@ -379,7 +359,7 @@ public final class KvCli {
 
   /** Prints one JSON object on a line of its own. */
   void print(Map<String, ?> fields) {
-    byte[] bytes = JsonText.of(fields);
+    byte[] bytes = PlainJson.of(fields);
     out.write(bytes, 0, bytes.length);
     out.println();
   }

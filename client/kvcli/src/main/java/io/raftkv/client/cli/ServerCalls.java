@@ -79,12 +79,14 @@ final class ServerCalls implements AutoCloseable {
    * @param tls the TLS settings, or null if no server uses https
    */
   static HttpClient newClient(Duration timeout, @Nullable SSLContext tls) {
-    HttpClient.Builder builder =
-        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
-    // Without these parameters, the client loads the JDK's defaults. That takes a third of a short
-    // command's time, even for plain HTTP. Empty parameters leave the defaults to each connection.
-    builder.sslParameters(new SSLParameters());
-    return (tls == null ? builder : builder.sslContext(tls)).build();
+    // Without a context and parameters, the client loads the JDK's defaults with all trusted
+    // certificates, even for plain HTTP. Empty parameters leave the defaults to each connection.
+    return HttpClient.newBuilder()
+        .version(HttpClient.Version.HTTP_1_1)
+        .connectTimeout(timeout)
+        .sslContext(tls == null ? new SSLContext(null, null, "none") {} : tls)
+        .sslParameters(new SSLParameters())
+        .build();
   }
 
   /** Returns the text, encoded as one segment of a path or as the value of a parameter. */
