@@ -30,6 +30,19 @@ final class DistIT {
   private static final Pattern DEPLOYED =
       Pattern.compile("\\bdeploy/(?!docker|operator)[\\w./-]*\\w");
 
+  /** Variables that the scripts or their shell set or drop, and a value that fills a pipe. */
+  private static final List<String> AWKWARD_VARIABLES =
+      List.of(
+          "LC_ALL=C",
+          "JAVA=mine",
+          "home=/my home",
+          "cache=",
+          "IFS=:",
+          "PWD=/elsewhere",
+          "app.profile=a=b",
+          "BASH_FUNC_f%%=() { echo $HOME\n}",
+          "LONG=" + "x".repeat(100_000));
+
   @TempDir Path folder;
 
   /** Starts a script of the distribution in a locale that knows only ASCII. */
@@ -51,7 +64,7 @@ final class DistIT {
 
   @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems may lack the locale C.UTF-8")
-  void nonAsciiArgumentsWorkInAnAsciiLocale() throws Exception {
+  void scriptsKeepArgumentsAndTheEnvironmentInAnAsciiLocale() throws Exception {
     Path data = folder.resolve("donn\u00e9es");
     try (ServerProcess server =
         script(
@@ -67,7 +80,29 @@ final class DistIT {
       assertEquals("v\u00e4rde\n", output("kvcli", "--server", address, "get", "cl\u00e9"));
       output("kvcli", "--server", address, "put", "tw", "@@x");
       assertEquals("@@x\n", output("kvcli", "--server", address, "get", "tw"));
+      assertEnvironmentIsPassed(address, List.of());
+      assertEnvironmentIsPassed(address, AWKWARD_VARIABLES);
       assertEquals(0, server.terminate());
+    }
+  }
+
+  /** Checks that a command under a lock gets these variables and no others but the lock's. */
+  private static void assertEnvironmentIsPassed(String server, List<String> variables)
+      throws Exception {
+    List<String> command = new ArrayList<>(List.of("/usr/bin/env", "-i"));
+    List<String> given = new ArrayList<>(variables);
+    given.add("JAVA_HOME=" + ServerProcess.javaHome());
+    command.addAll(given);
+    command.add(Distribution.FOLDER.resolve("bin/kvcli").toString());
+    command.addAll(List.of("--server", server, "lock", "env", "--", "/usr/bin/env", "-0"));
+    try (ServerProcess process = ServerProcess.run(command, Map.of())) {
+      assertEquals(0, process.exitCode(), process.err());
+      assertEquals(
+          given.stream().sorted().toList(),
+          Stream.of(process.out().split("\0"))
+              .filter(variable -> !variable.startsWith("RAFTKV_LOCK_"))
+              .sorted()
+              .toList());
     }
   }
 

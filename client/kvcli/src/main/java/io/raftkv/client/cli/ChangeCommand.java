@@ -88,7 +88,7 @@ final class ChangeCommand {
       return "the key does not fit into an environment variable; set LC_ALL=C.UTF-8 or use --json";
     }
     ProcessBuilder builder =
-        new ProcessBuilder(command)
+        CallerEnvironment.builder(command)
             .redirectOutput(ProcessBuilder.Redirect.INHERIT)
             .redirectError(ProcessBuilder.Redirect.INHERIT);
     Map<String, String> variables = builder.environment();

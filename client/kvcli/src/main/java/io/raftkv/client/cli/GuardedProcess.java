@@ -46,7 +46,7 @@ final class GuardedProcess {
       Contention contention,
       Contention.Holding holding,
       StopSignals signals) {
-    ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+    ProcessBuilder builder = CallerEnvironment.builder(command).inheritIO();
     builder.environment().put("RAFTKV_LOCK_NAME", name);
     builder.environment().put("RAFTKV_LOCK_KEY", holding.key());
     builder.environment().put("RAFTKV_LOCK_TOKEN", Long.toString(holding.token()));
