@@ -29,12 +29,14 @@ public final class ConfigSource {
         return new ConfigOutcome.Print("RaftKV " + version + "\n");
       }
       Map<String, Configuration.Assigned> values = defaults(terminal);
+      Variables variables = new Variables(environment);
       if (parsed.config() != null) {
-        assign(values, ConfigFile.read(parsed.config(), environment));
+        assign(values, ConfigFile.read(parsed.config(), variables.forFile()));
       }
-      assign(values, Variables.read(environment));
+      assign(values, variables.settings());
       assign(values, parsed.given());
       Configuration configuration = new Configuration(values);
+      variables.refuseUnknown(configuration);
       RaftRules.check(configuration);
       AuthRules.check(configuration);
       TlsRules.check(configuration);

@@ -63,9 +63,24 @@ final class QuickStartTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "--help", "-h get", "--json --help get", "-hV", "--version", "--json", "get --help",
-        "user add --help", "gte list", "--jsno get k", "--token list get k", "--token=list get",
-        "--timeout", "-- get k", "user lsit", "get --bad", "put list", "--tls=true get"
+        "--help",
+        "-h get",
+        "--json --help get",
+        "-hV",
+        "--version",
+        "--json",
+        "get --help",
+        "user add --help",
+        "gte list",
+        "--jsno get k",
+        "--token list get k",
+        "--token=list get",
+        "--timeout",
+        "-- get k",
+        "user lsit",
+        "get --bad",
+        "put list",
+        "--tls=true get"
       })
   void aLineEndsAsItWouldWithAllCommands(String line) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -90,7 +105,14 @@ final class QuickStartTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "", " ", "<html>", "{\"a\":", "[1,", "{\"a\":1} x", "null", "\"\\u00e9\"",
+        "",
+        " ",
+        "<html>",
+        "{\"a\":",
+        "[1,",
+        "{\"a\":1} x",
+        "null",
+        "\"\\u00e9\"",
         "{\"a\":[1,5000000000,100000000000000000000,1.5,true,null,{}],\"b\":1,\"b\":\"\"}"
       })
   void plainJsonReadsAsTheMapperDoes(String text) {
