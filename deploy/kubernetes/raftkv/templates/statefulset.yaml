@@ -14,6 +14,11 @@
 {{- if and .Values.tls.clientCertificates (not (kindIs "bool" .Values.tls.enabled)) }}
 {{- fail "tls.clientCertificates has no effect alone; set tls.enabled to true, or to false to leave it unused" }}
 {{- end }}
+{{- /* Vault's Agent Injector refuses a pod without a token of its service account. Only the agent mounts this volume. */}}
+{{- $annotations := .Values.podAnnotations | default dict }}
+{{- $tokenVolume := "vault.hashicorp.com/agent-service-account-token-volume-name" }}
+{{- $injected := regexMatch "^(1|t|T|true|True|TRUE)$" (get $annotations "vault.hashicorp.com/agent-inject" | toString) }}
+{{- $vaultToken := and $injected (not (hasKey $annotations $tokenVolume)) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -40,6 +45,9 @@ spec:
       labels: {{- include "raftkv.selector" . | nindent 8 }}
       {{- with .Values.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
+        {{- if $vaultToken }}
+        {{ $tokenVolume }}: vault-login
+        {{- end }}
       {{- end }}
     spec:
       # preStop takes five seconds and a stop up to ten, or more if the disk is slow.
@@ -181,6 +189,9 @@ spec:
             {{- end }}
       volumes:
         - {name: tmp, emptyDir: {medium: Memory, sizeLimit: 64Mi}}
+        {{- if $vaultToken }}
+        - {name: vault-login, projected: {sources: [{serviceAccountToken: {path: token}}]}}
+        {{- end }}
         {{- if .Values.tls.enabled }}
         - name: tls
           secret: {secretName: {{ required "tls.existingSecret is needed where tls.enabled is true" .Values.tls.existingSecret }}, defaultMode: 288}

@@ -284,6 +284,25 @@ final class KubernetesTest {
   }
 
   @Test
+  void onlyVaultAgentGetsATokenOfTheServiceAccount() throws IOException {
+    String inject = "vault.hashicorp.com/agent-inject";
+    String name = "vault.hashicorp.com/agent-service-account-token-volume-name";
+    String manifests = Chart.render("raftkv", "podAnnotations: {" + inject + ": 'true'}");
+    var pod =
+        Chart.only(Chart.objects(manifests), StatefulSet.class, "raftkv").getSpec().getTemplate();
+    var volume = pod.getSpec().getVolumes().getLast();
+    assertEquals(
+        Map.of(inject, "true", name, volume.getName()), pod.getMetadata().getAnnotations());
+    assertEquals(
+        "token", volume.getProjected().getSources().getFirst().getServiceAccountToken().getPath());
+    assertEquals(container(pod(usual, "raftkv")), container(pod.getSpec()));
+    for (String other : List.of("'false'", "'true', " + name + ": own")) {
+      String values = "podAnnotations: {" + inject + ": " + other + "}";
+      assertFalse(Chart.render("raftkv", values).contains(volume.getName()), values);
+    }
+  }
+
+  @Test
   void aSecretWithKeysSwitchesEncryptionOn() throws IOException {
     String manifests = Chart.render("raftkv", "encryption: {existingSecret: keys}");
     List<EnvVar> variables = container(pod(Chart.objects(manifests), "raftkv")).getEnv();

@@ -130,6 +130,7 @@ public record Pods(Names names, ClusterSpec spec) {
                   "--node-id=" + pod.getMetadata().getName(),
                   "--initial-cluster=" + founders));
       pod.getSpec().setInitContainers(List.of(restore));
+      VaultAgent.runFirst(pod);
     }
     return pod;
   }
@@ -166,6 +167,7 @@ public record Pods(Names names, ClusterSpec spec) {
     pod.getSpec().setTerminationGracePeriodSeconds(1L);
     pod.getSpec().setAffinity(null);
     pod.getSpec().setTopologySpreadConstraints(List.of());
+    VaultAgent.omitSidecar(pod);
     return pod;
   }
 
@@ -258,6 +260,7 @@ public record Pods(Names names, ClusterSpec spec) {
                   .withNewSecretRef(spec.backup().existingSecret(), null)
                   .build());
     }
+    VaultAgent.addToken(pod);
     schedule(pod.getSpec(), timeline);
     return pod;
   }

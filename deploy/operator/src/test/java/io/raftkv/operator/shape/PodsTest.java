@@ -102,6 +102,31 @@ final class PodsTest {
   }
 
   @Test
+  void onlyVaultAgentGetsATokenOfTheServiceAccount() {
+    String agent = "vault.hashicorp.com/agent-";
+    String fields = "{restore: {from: /backups}, podAnnotations: {%sinject: '%s'}}";
+    Pod node = founder(fields.formatted(agent, "true"));
+    Pod check = pods(fields.formatted(agent, "true")).check("a");
+    for (Pod pod : List.of(node, check)) {
+      String name =
+          pod.getMetadata().getAnnotations().get(agent + "service-account-token-volume-name");
+      assertEquals(
+          List.of("token"),
+          pod.getSpec().getVolumes().stream()
+              .filter(volume -> volume.getName().equals(name))
+              .flatMap(volume -> volume.getProjected().getSources().stream())
+              .map(source -> source.getServiceAccountToken().getPath())
+              .toList());
+      assertFalse(pod.getSpec().getContainers().toString().contains(name));
+      assertFalse(pod.getSpec().getAutomountServiceAccountToken());
+    }
+    assertEquals("true", node.getMetadata().getAnnotations().get(agent + "init-first"));
+    assertNull(node.getMetadata().getAnnotations().get(agent + "pre-populate-only"));
+    assertEquals("true", check.getMetadata().getAnnotations().get(agent + "pre-populate-only"));
+    assertEquals(founder("").getSpec(), founder(fields.formatted(agent, "false")).getSpec());
+  }
+
+  @Test
   void theServerNeverSeesTheSecretOfTheRestore() {
     PodSpec pod = founder("restore: {existingSecret: age}").getSpec();
     assertFalse(pod.getContainers().toString().contains("restore"));
