@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * A source of master keys, which wrap the data keys that encrypt files. A master key never leaves
  * its source. Each call uses the keys that the source has at that moment, so a rotation shows in
- * the next call. Calls block for some seconds at most. Thread-safe.
+ * the next call. Calls block for less than a minute. Thread-safe.
  */
 public interface MasterKeys {
   /**

@@ -47,7 +47,8 @@ final class NodeEncryption {
   @Inject
   NodeEncryption(Configuration configuration, MeterRegistry registry) {
     Path data = configuration.value(Settings.DATA_DIR);
-    MasterKeys masters = EncryptionSettings.masterKeys(configuration, System.getenv());
+    MasterKeys masters =
+        EncryptionSettings.retryingMasterKeys(configuration, System.getenv(), LOG::warn);
     enabled = EncryptionSettings.isEnabled(configuration);
     folder =
         new FolderEncryption(

@@ -1,9 +1,11 @@
 package io.raftkv.adapters.keys;
 
 import io.raftkv.application.port.MasterKeys;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The addresses of the sources of master keys. The first source wraps, and all sources unwrap.
@@ -13,6 +15,9 @@ import java.util.Map;
  *     vault:URL}, and has no comma
  */
 public record KeySources(List<String> addresses) {
+  private static final Duration FIRST_BACKOFF = Duration.ofMillis(250);
+  private static final Duration RETRY_LIMIT = Duration.ofSeconds(30);
+
   /** Checks the addresses as {@link #parse} does. */
   public KeySources {
     addresses = addresses.stream().map(String::strip).toList();
@@ -44,6 +49,16 @@ public record KeySources(List<String> addresses) {
     Variables variables = new Variables(environment);
     return new SourceChain(
         addresses.stream().map(address -> SourceAddress.parse(address).open(variables)).toList());
+  }
+
+  /**
+   * Returns the master keys as {@link #open} does. Each of their calls is retried for 30 s while a
+   * key service throttles, fails or is not reachable.
+   *
+   * @param log gets a line before each retry
+   */
+  public MasterKeys openRetrying(Map<String, String> environment, Consumer<String> log) {
+    return new RetriedKeys(open(environment), FIRST_BACKOFF, RETRY_LIMIT, log);
   }
 
   /** Returns the text that {@link #parse} reads. */

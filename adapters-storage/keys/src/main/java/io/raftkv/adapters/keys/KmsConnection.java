@@ -171,8 +171,10 @@ final class KmsConnection {
           Objects.requireNonNullElse(
               refusal.awsErrorDetails().errorCode(), "status " + refusal.statusCode());
       String detail = Objects.requireNonNullElse(refusal.awsErrorDetails().errorMessage(), "");
-      return new IOException(
-          reason(code) + " (" + code + (detail.isBlank() ? "" : ": " + detail) + ")", e);
+      return TransientException.of(
+          refusal.isThrottlingException() || ServiceCall.isTransient(refusal.statusCode()),
+          reason(code) + " (" + code + (detail.isBlank() ? "" : ": " + detail) + ")",
+          e);
     }
     String message = String.valueOf(e.getMessage());
     // The SDK's own messages list every place that it searched, in a thousand characters.
@@ -183,16 +185,19 @@ final class KmsConnection {
     if (message.startsWith("Unable to load region")) {
       return new IOException("found no AWS region; name the key by its ARN, or set AWS_REGION", e);
     }
-    return new IOException(
-        message.startsWith("Unable to execute HTTP request")
-            ? "KMS is not reachable (" + Objects.requireNonNullElse(e.getCause(), e) + ")"
-            : message,
-        e);
+    if (message.startsWith("Unable to execute HTTP request")) {
+      return TransientException.of(
+          ServiceCall.isTransient(e),
+          "KMS is not reachable (" + Objects.requireNonNullElse(e.getCause(), e) + ")",
+          e);
+    }
+    return new IOException(message, e);
   }
 
   private static String reason(String code) {
     return switch (code) {
       case "AccessDeniedException" -> "permission denied; RaftKV needs kms:Encrypt and kms:Decrypt";
+      case "ThrottlingException" -> "KMS throttles the requests";
       case "NotFoundException" -> "no such key";
       case "DisabledException", "KMSInvalidStateException" -> "the key is not enabled";
       case "InvalidCiphertextException" -> "the wrapped data key is damaged";

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.URI;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -32,14 +33,18 @@ final class ServiceCall {
     try {
       return task.get(deadline.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new IOException(source + ": no answer within " + deadline.toSeconds() + " s", e);
+      throw TransientException.of(
+          true, source + ": no answer within " + deadline.toSeconds() + " s", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException(source + ": the call was interrupted");
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       String reason = cause instanceof IOException ? cause.getMessage() : cause.toString();
-      throw new IOException(source + ": " + oneLine(String.valueOf(reason)), cause);
+      throw TransientException.of(
+          cause instanceof TransientException,
+          source + ": " + oneLine(String.valueOf(reason)),
+          cause);
     } finally {
       task.cancel(true);
     }
@@ -50,6 +55,21 @@ final class ServiceCall {
     return line.length() > MESSAGE_LENGTH_MAX
         ? line.substring(0, MESSAGE_LENGTH_MAX) + "..."
         : line;
+  }
+
+  /** Returns whether a status of HTTP says that the same request may succeed later. */
+  static boolean isTransient(int status) {
+    return status == 429 || (status >= 500 && status != 501);
+  }
+
+  /** Returns whether a connection may succeed later. A refused certificate stays refused. */
+  static boolean isTransient(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Returns whether a URL may get data keys: it has https, or http and a loopback address. */

@@ -40,7 +40,8 @@ final class SourceChain implements MasterKeys {
       return Optional.empty();
     }
     // A source that failed may have the master key, so the caller must not take it for unknown.
-    throw new IOException(
+    throw TransientException.of(
+        failures.stream().anyMatch(TransientException.class::isInstance),
         failures.stream().map(IOException::getMessage).collect(Collectors.joining("; ")),
         failures.getFirst());
   }

@@ -90,7 +90,8 @@ final class VaultKeys implements MasterKeys {
               request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
     } catch (IOException e) {
       // The exception is no cause, because it may quote an answer that repeats the token.
-      throw new IOException(withoutToken(failure(e), token));
+      throw TransientException.of(
+          ServiceCall.isTransient(e), withoutToken(failure(e), token), null);
     }
     Map<String, String> answer = VaultJson.strings(response.body());
     int status = response.statusCode();
@@ -98,7 +99,9 @@ final class VaultKeys implements MasterKeys {
       return answer;
     }
     String error = withoutToken(answer.getOrDefault("/errors/0", ""), token);
-    throw new IOException(refusal(operation, status, error));
+    // A standby node answers 412 until it knows a new token.
+    boolean isTransient = status == 412 || ServiceCall.isTransient(status);
+    throw TransientException.of(isTransient, refusal(operation, status, error), null);
   }
 
   private static String withoutToken(String text, String token) {

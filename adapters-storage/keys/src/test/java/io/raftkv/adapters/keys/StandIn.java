@@ -13,7 +13,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A small server on loopback that takes the place of a key service. */
@@ -26,6 +28,9 @@ abstract class StandIn implements AutoCloseable {
 
   /** The answer to all requests, if the service is out of order. */
   volatile Optional<Answer> fault = Optional.empty();
+
+  /** The answers to the next requests, before the service works again. */
+  final Queue<Answer> nextFaults = new ConcurrentLinkedQueue<>();
 
   private final HttpServer server;
 
@@ -45,7 +50,9 @@ abstract class StandIn implements AutoCloseable {
       requests.add(headers);
       Map<String, String> body = VaultJson.strings(exchange.getRequestBody().readAllBytes());
       Answer answer =
-          fault.orElseGet(() -> answer(exchange.getRequestURI().getPath(), headers, body));
+          fault
+              .or(() -> Optional.ofNullable(nextFaults.poll()))
+              .orElseGet(() -> answer(exchange.getRequestURI().getPath(), headers, body));
       byte[] bytes = answer.body().replace('\'', '"').getBytes(UTF_8);
       if (answer.status() == 307) {
         exchange.getResponseHeaders().add("Location", answer.body());

@@ -4,6 +4,7 @@ import static io.raftkv.adapters.keys.Examples.failure;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.HttpServer;
@@ -175,6 +176,10 @@ final class VaultKeysTest extends MasterKeysContract {
       String stranger = TestAuthority.named("stranger").text();
       Files.writeString(file, stranger);
       assertWrapFails(keys, "TLS with Vault failed");
+      assertEquals(
+          IOException.class,
+          assertThrows(IOException.class, () -> keys.wrap(dataKey(1))).getClass(),
+          "not transient");
       assertEquals(List.of(), secure.requests);
       Files.writeString(file, stranger + authority.text());
       assertArrayEquals(dataKey(1), keys.unwrap(keys.wrap(dataKey(1))).orElseThrow());

@@ -4,6 +4,7 @@ import io.raftkv.adapters.keys.KeySources;
 import io.raftkv.application.port.MasterKeys;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of the encryption of a node's files. */
@@ -52,6 +53,13 @@ public final class EncryptionSettings {
       Configuration configuration, Map<String, String> environment) {
     KeySources sources = configuration.value(KEY);
     return sources.isEmpty() ? null : sources.open(environment);
+  }
+
+  /** Returns the master keys as {@link #masterKeys} does, with retries that it tells the log. */
+  public static @Nullable MasterKeys retryingMasterKeys(
+      Configuration configuration, Map<String, String> environment, Consumer<String> log) {
+    KeySources sources = configuration.value(KEY);
+    return sources.isEmpty() ? null : sources.openRetrying(environment, log);
   }
 
   static void check(Configuration configuration) throws ConfigFault {

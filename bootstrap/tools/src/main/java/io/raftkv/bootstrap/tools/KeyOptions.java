@@ -7,8 +7,11 @@ import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.UnreadableBytesException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The option by which tools get the master key of encrypted folders and backups. */
 final class KeyOptions {
@@ -23,6 +26,8 @@ final class KeyOptions {
               + " aws-kms:KEY or vault:URL. Default: the value of RAFTKV_ENCRYPTION__KEY")
   private String sources = "";
 
+  @Spec private @Nullable CommandSpec command;
+
   /** Returns the option's value, which is empty if no key was given. */
   String text() {
     return sources;
@@ -32,10 +37,14 @@ final class KeyOptions {
   @Nullable MasterKeys masters() {
     try {
       KeySources parsed = KeySources.parse(sources);
-      return parsed.isEmpty() ? null : parsed.open(System.getenv());
+      return parsed.isEmpty() ? null : parsed.openRetrying(System.getenv(), this::warn);
     } catch (IllegalArgumentException e) {
       throw new ToolFault(ToolFault.USAGE, NAME + " must be " + e.getMessage());
     }
+  }
+
+  private void warn(String line) {
+    Objects.requireNonNull(command).commandLine().getErr().println(line);
   }
 
   /** Returns the keys of a data folder, which need not be encrypted. */
