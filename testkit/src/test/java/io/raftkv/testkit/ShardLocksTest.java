@@ -2,6 +2,7 @@ package io.raftkv.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Leases;
@@ -12,9 +13,11 @@ import io.raftkv.application.lock.KeyLocks;
 import io.raftkv.application.rooted.Root;
 import io.raftkv.application.shard.ShardedWatches;
 import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -73,5 +76,34 @@ final class ShardLocksTest extends ShardsTestCase {
     assertEquals(
         LockReply.divided(), locks.proclaim(NAME, 1, Locks.ANY_TOKEN, Value.of("v")).join());
     assertTrue(done(acquire(rooted, Key.of("other"))).contender().token() > 0);
+  }
+
+  private static List<String> names(Locks.Listing page) {
+    return page.locks().stream().map(lock -> lock.name().utf8()).toList();
+  }
+
+  @Test
+  void theListHasTheUndividedQueuesOfAllShards() throws Exception {
+    for (String name : List.of("a", "n/job", "o", "z")) {
+      var _ = done(acquire(locks, Key.of(name)));
+    }
+    var _ = split(range("n/job/5", "p"));
+
+    assertEquals(List.of("a", "o", "z"), names(done(locks.list(new byte[0], null, 10))));
+  }
+
+  @Test
+  void theSearchForLocksEndsAfterBoundedWork() {
+    Value large = Value.wrap(new byte[600_000]); // one of them fills a scan
+    for (int i = 0; i < 300; i++) {
+      store().put(Key.of("k" + i), large, null, Precondition.NONE, null).join();
+    }
+    var _ = done(acquire(locks, NAME));
+
+    Locks.Listing first = done(locks.list(new byte[0], null, 10));
+    assertEquals(List.of(), names(first));
+    Locks.Listing last = done(locks.list(new byte[0], first.next(), 10));
+    assertEquals(List.of("n/job"), names(last));
+    assertNull(last.next());
   }
 }

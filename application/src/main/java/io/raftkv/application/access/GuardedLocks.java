@@ -41,14 +41,17 @@ final class GuardedLocks implements Locks {
 
   /** Returns why the caller may not do this with the queue, which it must also be able to read. */
   private @Nullable Denial denial(Caller who, Action action, Key name) {
-    KeyRange queue = Root.of(who.root()).toStore(KeyLocks.range(name));
-    Decision decision =
-        KeyNeed.decide(who.rights(), Stream.of(new KeyNeed(action, queue), KeyNeed.toRead(queue)));
-    if (decision instanceof Decision.Denied(Denial why)) {
+    if (decide(who, action, name) instanceof Decision.Denied(Denial why)) {
       access.audit().denied(caller, AuditNotes.word(action), name.utf8(), why);
       return why;
     }
     return null;
+  }
+
+  private static Decision decide(Caller who, Action action, Key name) {
+    KeyRange queue = Root.of(who.root()).toStore(KeyLocks.range(name));
+    return KeyNeed.decide(
+        who.rights(), Stream.of(new KeyNeed(action, queue), KeyNeed.toRead(queue)));
   }
 
   /** Judges the caller again if the directory has changed. */
@@ -82,6 +85,34 @@ final class GuardedLocks implements Locks {
   @Override
   public CompletableFuture<LockReply<Queue>> show(Key name) {
     return awaitChange(name, -1, Duration.ZERO).reply();
+  }
+
+  @Override
+  public CompletableFuture<LockReply<Listing>> list(byte[] prefix, @Nullable Key after, int limit) {
+    return locks
+        .list(prefix, after, limit)
+        .thenApply(
+            reply -> reply instanceof LockReply.Done<Listing>(var page) ? visible(page) : reply);
+  }
+
+  /** Keeps the queues that the caller could read in full before the search, and still can. */
+  private LockReply<Listing> visible(Listing page) {
+    Listing before = readable(caller, page);
+    if (access.callers().isCurrent(caller)) {
+      return new LockReply.Done<>(before);
+    }
+    return switch (access.callers().refreshed(caller)) {
+      case Callers.Refreshed.Rejected(Denial gone) -> denied(gone);
+      case Callers.Refreshed.Valid(Caller now) -> new LockReply.Done<>(readable(now, before));
+    };
+  }
+
+  private static Listing readable(Caller who, Listing page) {
+    return new Listing(
+        page.locks().stream()
+            .filter(lock -> !(decide(who, Action.READ_KEYS, lock.name()) instanceof Decision.Denied))
+            .toList(),
+        page.next());
   }
 
   @Override

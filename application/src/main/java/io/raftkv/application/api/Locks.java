@@ -49,6 +49,16 @@ public interface Locks {
   CompletableFuture<LockReply<Queue>> show(Key name);
 
   /**
+   * Returns a page of the locks that have contenders, in the order of their keys. The work for a
+   * page is bounded, so a page can be short or empty although more locks follow.
+   *
+   * @param prefix the beginning of the names
+   * @param after the {@link Listing#next} of the previous page; null for the first page
+   * @param limit the greatest number of locks, at least 1
+   */
+  CompletableFuture<LockReply<Listing>> list(byte[] prefix, @Nullable Key after, int limit);
+
+  /**
    * Waits until another contender is first, the first one has another value, or nobody is left. If
    * the wait ends before that, the result is the unchanged queue.
    *
@@ -113,6 +123,21 @@ public interface Locks {
     /** Returns the contender that holds the lock, or leads; null if there is none. */
     public @Nullable Contender first() {
       return contenders.isEmpty() ? null : contenders.getFirst();
+    }
+  }
+
+  /** A lock with its contenders. */
+  record NamedQueue(Key name, Queue queue) {}
+
+  /**
+   * A page of locks.
+   *
+   * @param next the key after which the next page begins; null if this page is the last
+   */
+  record Listing(List<NamedQueue> locks, @Nullable Key next) {
+    /** Keeps its own copy of the list. */
+    public Listing {
+      locks = List.copyOf(locks);
     }
   }
 

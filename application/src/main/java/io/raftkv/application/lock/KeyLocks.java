@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The locks and elections in a key-value store. */
 public final class KeyLocks implements Locks {
@@ -115,8 +116,13 @@ public final class KeyLocks implements Locks {
                 });
   }
 
+  @Override
+  public CompletableFuture<LockReply<Listing>> list(byte[] prefix, @Nullable Key after, int limit) {
+    return new LockSearch(store, this, prefix, after, limit).scan();
+  }
+
   /** Returns the reply to a request whose reading failed. */
-  private static <T> LockReply<T> failed(ReadFailure why) {
+  static <T> LockReply<T> failed(ReadFailure why) {
     return new LockReply.Failed<>(
         switch (why) {
           case ReadFailure.Denied(Denial denial) -> new WriteReply.Denied(denial);

@@ -7,6 +7,7 @@ import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
@@ -14,9 +15,11 @@ import io.raftkv.domain.state.VersionedValue;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the contenders for one name. */
 final class QueueReader {
@@ -53,6 +56,23 @@ final class QueueReader {
   /** Returns the key of a contender. */
   static Key key(Key name, long lease) {
     return Key.wrap(joined(prefix(name), Long.toHexString(lease)));
+  }
+
+  /**
+   * Returns the name for which a key contends, or null if it is an ordinary key. The key must be
+   * attached to the lease that it names, because ordinary keys such as users/42 have the same form.
+   */
+  static @Nullable Key nameOf(KeyEntry entry) {
+    long lease = entry.versioned().lease();
+    if (lease == Command.NO_LEASE) {
+      return null;
+    }
+    int length = entry.key().size() - 1 - Long.toHexString(lease).length();
+    if (length < 1) {
+      return null;
+    }
+    Key name = Key.wrap(Arrays.copyOf(entry.key().toByteArray(), length));
+    return key(name, lease).equals(entry.key()) ? name : null;
   }
 
   private static byte[] joined(byte[] start, String end) {

@@ -159,6 +159,14 @@ public final class AllRoutes {
 
   private static void addLocks(Routes routes) {
     routes.add(
+        Route.at("/locks")
+            .on(
+                Methods.GET,
+                Rule.READ_KEYS,
+                "list locks with their holders and waiters",
+                LockRoutes::list,
+                LockRoutes.LIST_PARAMETERS));
+    routes.add(
         Route.at("/locks/{name}")
             .lasting()
             .on(

@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** {@code GET /keys}: lists keys in pages. The scan and the writing of JSON run on a worker. */
 final class ListRoute {
@@ -115,15 +116,24 @@ final class ListRoute {
     if (end.length > 0) {
       range = range.to(Key.wrap(end), true);
     }
-    String cursor = query.text("cursor");
-    if (!cursor.isEmpty()) {
-      Key last = ListCursor.parse(cursor, reverse);
-      if (last == null) {
-        throw RequestFault.of(Problems.invalidCursor());
-      }
+    Key last = cursor(query, reverse);
+    if (last != null) {
       range = reverse ? range.to(last, false) : range.from(last, false);
     }
     return range;
+  }
+
+  /** Returns the key after which the listing continues, or null for the first page. */
+  static @Nullable Key cursor(Query query, boolean reverse) {
+    String cursor = query.text("cursor");
+    if (cursor.isEmpty()) {
+      return null;
+    }
+    Key last = ListCursor.parse(cursor, reverse);
+    if (last == null) {
+      throw RequestFault.of(Problems.invalidCursor());
+    }
+    return last;
   }
 
   /**

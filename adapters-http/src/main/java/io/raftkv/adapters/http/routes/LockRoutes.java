@@ -12,6 +12,7 @@ import io.raftkv.application.api.LockReply;
 import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.Locks.Contender;
 import io.raftkv.application.duration.GoDuration;
+import io.raftkv.application.edge.ListCursor;
 import io.raftkv.application.problem.LockProblems;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Routes of {@code /locks}. */
 final class LockRoutes {
   static final String[] SHOW_PARAMETERS = {"seen", "wait"};
+  static final String[] LIST_PARAMETERS = {"prefix", "limit", "cursor"};
 
   private static final Set<String> ACQUIRE_FIELDS =
       Set.of("ttl", "lease", "wait", "keep_place", "value", "value_base64");
@@ -165,35 +167,85 @@ final class LockRoutes {
   }
 
   private static void show(Call call, Key name, Locks.Queue queue) {
-    List<Contender> contenders = queue.contenders();
-    List<Contender> shown = contenders.subList(0, Math.min(contenders.size(), 1 + WAITERS_MAX));
-    long bytes = CONTENDER_BYTES;
-    for (Contender contender : shown) {
+    LongResponses.json(call, printedBytes(name, queue), json -> write(json, name, queue));
+  }
+
+  static void list(Call call) {
+    byte[] prefix = ListRoute.bound(call.query(), "prefix", call.options().maxKeyBytes());
+    Key after = ListRoute.cursor(call.query(), false);
+    int limit = ListRoute.limit(call.query(), "limit");
+    call.onWorker(
+        () ->
+            call.awaitOnWorker(
+                call.reservation()
+                    .read(
+                        () -> call.admission().locks().list(prefix, after, limit),
+                        reply ->
+                            reply instanceof LockReply.Done<Locks.Listing>(var page)
+                                ? printedBytes(page)
+                                : 0),
+                granted -> answer(call, LongResponses.granted(granted), page -> list(call, page))));
+  }
+
+  private static void list(Call call, Locks.Listing page) {
+    LongResponses.json(
+        call,
+        printedBytes(page),
+        json -> {
+          json.writeArrayFieldStart("locks");
+          for (Locks.NamedQueue lock : page.locks()) {
+            json.writeStartObject();
+            write(json, lock.name(), lock.queue());
+            json.writeEndObject();
+          }
+          json.writeEndArray();
+          Key next = page.next();
+          json.writeBooleanField("has_more", next != null);
+          if (next != null) {
+            json.writeStringField("next_cursor", ListCursor.after(next, false));
+          }
+        });
+  }
+
+  private static List<Contender> shown(Locks.Queue queue) {
+    return queue.contenders().subList(0, Math.min(queue.contenders().size(), 1 + WAITERS_MAX));
+  }
+
+  private static long printedBytes(Locks.Listing page) {
+    Key next = page.next();
+    return CONTENDER_BYTES
+        + (next == null ? 0 : 2L * next.size())
+        + page.locks().stream().mapToLong(lock -> printedBytes(lock.name(), lock.queue())).sum();
+  }
+
+  private static long printedBytes(Key name, Locks.Queue queue) {
+    long bytes = CONTENDER_BYTES + Json.printedBytes(name.utf8());
+    for (Contender contender : shown(queue)) {
       bytes +=
           CONTENDER_BYTES
               + Json.printedBytes(contender.key().utf8())
               + 2L * contender.value().size();
     }
-    LongResponses.json(
-        call,
-        bytes,
-        json -> {
-          json.writeStringField("name", name.utf8());
-          if (!shown.isEmpty()) {
-            json.writeObjectFieldStart("holder");
-            write(json, shown.getFirst());
-            json.writeEndObject();
-          }
-          json.writeArrayFieldStart("waiters");
-          for (Contender waiter : shown.subList(Math.min(1, shown.size()), shown.size())) {
-            json.writeStartObject();
-            write(json, waiter);
-            json.writeEndObject();
-          }
-          json.writeEndArray();
-          json.writeNumberField("waiting", Math.max(0, contenders.size() - 1));
-          json.writeNumberField("revision", queue.revision());
-        });
+    return bytes;
+  }
+
+  private static void write(JsonGenerator json, Key name, Locks.Queue queue) throws IOException {
+    List<Contender> shown = shown(queue);
+    json.writeStringField("name", name.utf8());
+    if (!shown.isEmpty()) {
+      json.writeObjectFieldStart("holder");
+      write(json, shown.getFirst());
+      json.writeEndObject();
+    }
+    json.writeArrayFieldStart("waiters");
+    for (Contender waiter : shown.subList(Math.min(1, shown.size()), shown.size())) {
+      json.writeStartObject();
+      write(json, waiter);
+      json.writeEndObject();
+    }
+    json.writeEndArray();
+    json.writeNumberField("waiting", Math.max(0, queue.contenders().size() - 1));
+    json.writeNumberField("revision", queue.revision());
   }
 
   private static void write(JsonGenerator json, Key name, Locks.Acquired acquired)

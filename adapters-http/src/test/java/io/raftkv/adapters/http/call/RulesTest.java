@@ -49,6 +49,7 @@ final class RulesTest extends LockedTestCase {
       READ   GET /leases/{id}
       WRITE  DELETE /leases/{id}
       WRITE  POST /leases/{id}/renew
+      READ   GET /locks
       READ   GET /locks/{name}
       WRITE  POST /locks/{name}
       WRITE  PUT /locks/{name}

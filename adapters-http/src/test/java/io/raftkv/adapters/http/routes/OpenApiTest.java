@@ -174,6 +174,7 @@ final class OpenApiTest extends LockedTestCase {
     String lease = "{\"ttl\":\"1h\",\"id\":\"ab\"}";
     assertEquals(201, send("POST", "/leases", lease, AS_ADMIN).status());
     assertEquals(201, put("/keys/k?ttl=1h&lease=ab", "v", AS_ADMIN).status());
+    assertEquals(200, send("POST", "/locks/l", "{\"lease\":\"ab\"}", AS_ADMIN).status());
     server.condition = ServedStore.CONDITION;
     server.cluster.members =
         List.of(
@@ -188,6 +189,7 @@ final class OpenApiTest extends LockedTestCase {
           "/keys",
           "/keys/{key}/ttl",
           "/keys/{key}/version",
+          "/locks",
           "/leases",
           "/leases/{id}",
           "/cluster/nodes",
