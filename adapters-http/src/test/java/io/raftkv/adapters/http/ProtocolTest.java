@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ProtocolTest extends HttpTestCase {
   @ParameterizedTest
   @ValueSource(
-      strings = {"/nothing", "/keys/a/b", "/keys/a/", "/keys/a/ttl/", "//", "/keys//", "/batch/"})
+      strings = {"/nothing", "/leases/a/b", "/keys/a/", "/keys/a/ttl/", "//", "/keys//", "/batch/"})
   void unknownPathGets404(String path) throws IOException {
     assertError(404, "not_found", get(path));
   }

@@ -159,7 +159,10 @@ public final class Dispatcher implements HttpHandler {
     Route.Entry entry = match.route().entry(exchange.getRequestMethod());
     if (entry == null) {
       call.header(Headers.ALLOW, match.route().allow());
-      throw new RequestFault(405, "method_not_allowed", "this path takes " + match.route().allow());
+      throw new RequestFault(
+          405,
+          "method_not_allowed",
+          "this path takes " + match.route().allow() + match.route().endingHint());
     }
     gate.pass(
         call,
@@ -187,7 +190,10 @@ public final class Dispatcher implements HttpHandler {
         : new RequestFault(
             404,
             "not_found",
-            "there is no such path; GET / lists them, and a slash in a key is written %2F");
+            routes.takesSlashes(path)
+                ? "there is no such path; write the slashes of a name as %2F if one is first, last,"
+                    + " doubled, or beside . or ..; GET /keys?prefix=app/&delimiter=/ lists a folder"
+                : "there is no such path; GET / lists them");
   }
 
   private void ended(Call call) {

@@ -22,6 +22,7 @@ public final class Route {
   private final Map<HttpString, Entry> entries = new LinkedHashMap<>();
   private boolean lasting;
   private boolean ofAccounts;
+  private boolean withSlashes;
 
   private Route(String template) {
     this.template = template;
@@ -76,6 +77,28 @@ public final class Route {
   public Route ofAccounts() {
     ofAccounts = true;
     return this;
+  }
+
+  /** Marks a route whose variable may have plain slashes, and so span several segments. */
+  public Route withSlashes() {
+    withSlashes = true;
+    return this;
+  }
+
+  boolean takesSlashes() {
+    return withSlashes;
+  }
+
+  /**
+   * Returns the end of an error message for callers who meant the route's last word as a part of
+   * their key. The text is empty if the route has no such word.
+   */
+  public String endingHint() {
+    return withSlashes && !template.endsWith("}")
+        ? "; if the key itself ends in "
+            + template.substring(template.lastIndexOf('/'))
+            + ", write that slash as %2F"
+        : "";
   }
 
   boolean isOfAccounts() {

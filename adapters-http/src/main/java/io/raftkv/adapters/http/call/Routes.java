@@ -6,15 +6,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** All routes. A request finds its route by the raw path, which is not decoded. */
 public final class Routes {
   private static final Set<String> KNOWN_METHODS = Set.of("GET", "PUT", "POST", "DELETE", "HEAD");
 
+  /** A segment that clients and proxies remove or resolve, so that another key would be hit. */
+  private static final Pattern UNSAFE_SEGMENT = Pattern.compile("|(\\.|%2[eE]){1,2}(;.*)?");
+
   private final Map<String, Route> fixed = new LinkedHashMap<>();
 
-  /** Routes with a variable segment, by the text before the segment, then by the text after it. */
+  /** Routes with a variable, by the text before the variable, then by the text after it. */
   private final Map<String, Map<String, Route>> variable = new LinkedHashMap<>();
 
   public Routes add(Route route) {
@@ -31,9 +35,9 @@ public final class Routes {
   }
 
   /**
-   * A route, and the place of the variable segment in the raw path.
+   * A route, and the place of its variable in the raw path.
    *
-   * @param keyEnd equal to {@code keyStart} if the route has no such segment
+   * @param keyEnd equal to {@code keyStart} if the route has no variable
    */
   record Match(Route route, int keyStart, int keyEnd) {}
 
@@ -46,13 +50,38 @@ public final class Routes {
     for (Map.Entry<String, Map<String, Route>> under : variable.entrySet()) {
       if (path.startsWith(under.getKey())) {
         int start = under.getKey().length();
+        Route whole = under.getValue().get("");
         int slash = path.indexOf('/', start);
+        if (slash >= 0 && whole != null && whole.takesSlashes()) {
+          return matchWithSlashes(path, start, whole, under.getValue());
+        }
         int end = slash < 0 ? path.length() : slash;
         Route found = under.getValue().get(path.substring(end));
         return found == null ? null : new Match(found, start, end);
       }
     }
     return null;
+  }
+
+  /** Takes the rest of the path as the variable, except for a last segment that names a route. */
+  private static @Nullable Match matchWithSlashes(
+      String path, int start, Route whole, Map<String, Route> byEnding) {
+    int last = path.lastIndexOf('/');
+    Route below = byEnding.get(path.substring(last));
+    int end = below == null ? path.length() : last;
+    String[] segments = path.substring(start, end).split("/", -1);
+    for (String segment : segments) {
+      if (segments.length > 1 && UNSAFE_SEGMENT.matcher(segment).matches()) {
+        return null;
+      }
+    }
+    return new Match(below == null ? whole : below, start, end);
+  }
+
+  /** Returns whether the path begins as a route does whose variable may have plain slashes. */
+  boolean takesSlashes(String path) {
+    Map<String, Route> under = variable.get(path.substring(0, path.indexOf('/', 1) + 1));
+    return under != null && under.values().stream().anyMatch(Route::takesSlashes);
   }
 
   /** Returns all routes. */

@@ -47,6 +47,7 @@ public final class AllRoutes {
     routes
         .add(
             Route.at("/keys/{key}")
+.withSlashes()
                 .on(
                     Methods.GET,
                     Rule.READ_KEYS,
@@ -58,6 +59,7 @@ public final class AllRoutes {
                 .on(Methods.DELETE, Rule.WRITE_KEYS, "delete a key", keys::delete))
         .add(
             Route.at("/keys/{key}/ttl")
+.withSlashes()
                 .on(
                     Methods.GET,
                     Rule.READ_KEYS,
@@ -67,6 +69,7 @@ public final class AllRoutes {
                 .on(Methods.PUT, Rule.WRITE_KEYS, "set the time to live", details::putTtl, "ttl"))
         .add(
             Route.at("/keys/{key}/cas")
+.withSlashes()
                 .on(
                     Methods.POST,
                     Rule.WRITE_KEYS,
@@ -74,6 +77,7 @@ public final class AllRoutes {
                     details::compareAndSet))
         .add(
             Route.at("/keys/{key}/version")
+.withSlashes()
                 .on(
                     Methods.GET,
                     Rule.READ_KEYS,
@@ -168,6 +172,7 @@ public final class AllRoutes {
                 LockRoutes.LIST_PARAMETERS));
     routes.add(
         Route.at("/locks/{name}")
+.withSlashes()
             .lasting()
             .on(
                 Methods.GET,

@@ -19,6 +19,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.VersionedValue;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class KeyDetailRoutes {
   /** The most bytes of JSON around a key and its value. */
   private static final long FRAME_BYTES = 128;
+
+  /** The body that some HTTP libraries send when they have nothing to say. */
+  private static final byte[] EMPTY_OBJECT = {'{', '}'};
 
   private static final Set<String> CAS_FIELDS =
       Set.of("expected_version", "new_value", "new_value_base64", "ttl", "lease");
@@ -84,7 +88,21 @@ final class KeyDetailRoutes {
         });
   }
 
+  /** Refuses a value, whose sender means to write the key a/ttl and not to let the key a expire. */
   void putTtl(Call call) {
+    call.body(
+        body -> {
+          if (body.length > 0 && !Arrays.equals(body, EMPTY_OBJECT)) {
+            throw RequestFault.badRequest(
+                call.query().get("ttl") == null ? "invalid_ttl" : "invalid_request",
+                "this path sets a time to live by ?ttl=10s, and takes no body"
+                    + call.route().endingHint());
+          }
+          setTtl(call);
+        });
+  }
+
+  private static void setTtl(Call call) {
     Preconditions.refuse(call.requestHeaders());
     RequestId id = Requests.id(call);
     Key key = Requests.key(call);
@@ -109,7 +127,7 @@ final class KeyDetailRoutes {
                 json.writeStringField("ttl", GoDuration.format(ttl));
                 json.writeStringField("message", "TTL updated successfully");
               });
-      case Outcome.KeyNotFound _ -> call.fail(RequestFault.of(Problems.keyNotFound()));
+      case Outcome.KeyNotFound _ -> call.fail(KeyRoutes.notFound(call));
       default -> throw KeyRoutes.unexpected(outcome);
     }
   }

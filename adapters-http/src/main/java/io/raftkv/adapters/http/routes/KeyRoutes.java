@@ -3,6 +3,7 @@ package io.raftkv.adapters.http.routes;
 import io.raftkv.adapters.http.call.Call;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestLine;
 import io.raftkv.application.api.AnswerSizes;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
@@ -143,11 +144,20 @@ final class KeyRoutes {
       }
       case ReadReply.NotFound(long storeRevision) -> {
         call.header(REVISION, Long.toString(storeRevision));
-        call.fail(RequestFault.of(Problems.keyNotFound()));
+        call.fail(notFound(call));
       }
       case ReadFailure failure -> call.fail(RequestFault.of(Problems.of(failure)));
     }
     return null;
+  }
+
+  /** Returns the error for a missing key. A path like /keys/a/b/ttl may have meant another key. */
+  static RequestFault notFound(Call call) {
+    RequestFault fault = RequestFault.of(Problems.keyNotFound());
+    boolean keyHasPlainSlash = RequestLine.path(call.exchange()).split("/", -1).length > 4;
+    return keyHasPlainSlash
+        ? new RequestFault(fault.status(), fault.code(), fault.text() + call.route().endingHint())
+        : fault;
   }
 
   /** Answers with the error of a failed write, or continues with the outcome. */

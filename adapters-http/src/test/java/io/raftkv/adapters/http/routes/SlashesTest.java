@@ -1,0 +1,94 @@
+package io.raftkv.adapters.http.routes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.http.LockedTestCase;
+import io.raftkv.adapters.http.RawHttp;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.key.Key;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Checks plain slashes in the names of keys and locks. */
+final class SlashesTest extends LockedTestCase {
+  private String field(String method, String path, String body, String name) throws IOException {
+    return json(send(method, path, body, AS_ADMIN)).path(name).asText();
+  }
+
+  private void assertAdvisesEscape(int status, RawHttp.Response response) {
+    assertEquals(status, response.status(), response.text());
+    assertTrue(response.text().contains("%2F"), response.text());
+  }
+
+  @Test
+  void everyRouteOfAKeyTakesThem() throws IOException {
+    String path = "/keys/config/db/port";
+    assertEquals(201, put(path, "5432", AS_ADMIN).status());
+    assertEquals("5432", get("/keys/config%2Fdb%2Fport", AS_ADMIN).text());
+    assertEquals("5432", get("/keys/config/db%2Fport", AS_ADMIN).text());
+    assertEquals(200, send("HEAD", path, "", AS_ADMIN).status());
+    assertEquals("config/db/port", field("GET", path + "/version", "", "key"));
+    String cas = "{\"expected_version\":1,\"new_value\":\"1\"}";
+    assertEquals("2", field("POST", path + "/cas", cas, "version"));
+    assertEquals("1h0m0s", field("PUT", path + "/ttl?ttl=1h", "{}", "ttl"));
+    assertEquals("1h0m0s", field("GET", path + "/ttl", "", "ttl"));
+    assertEquals(204, delete(path, AS_ADMIN).status());
+    assertEquals("key not found", field("GET", path, "", "error"));
+    assertTrue(server.observed.stream().noneMatch(line -> line.contains("config")), "labels");
+  }
+
+  @Test
+  void theKeyIsThePathAsSent() throws IOException {
+    for (String key : List.of("a;x=1/b;y", "a/ttl/b", "a/ttl;x", "a/.b/c../...", "ttl", "a/TTL")) {
+      assertEquals(201, put("/keys/" + key, "v", AS_ADMIN).status(), key);
+      assertEquals(key, field("GET", "/keys/" + key + "/version", "", "key"));
+    }
+    assertEquals(201, put("/keys/%2Fregistry/a%2F", "v", AS_ADMIN).status());
+    assertEquals("/registry/a/", field("GET", "/keys/%2Fregistry/a%2F/version", "", "key"));
+    assertEquals(201, put("/keys/..", "v", AS_ADMIN).status());
+    assertEquals("..", field("GET", "/keys/../version", "", "key"));
+  }
+
+  @Test
+  void pathsThatProxiesRewriteAreRefused() throws IOException {
+    for (String name : List.of("a/", "/a", "a//b", "a/./b", "a/..", "a/%2E./b", "a/..;/b", "a//ttl")) {
+      assertAdvisesEscape(404, put("/keys/" + name, "v", AS_ADMIN));
+      assertAdvisesEscape(404, send("POST", "/locks/" + name, "{\"ttl\":\"1h\"}", AS_ADMIN));
+    }
+    assertEquals("0", field("GET", "/keys", "", "revision"));
+  }
+
+  @Test
+  void aKeyThatEndsInARoutesWordNeverChangesItsParent() throws IOException {
+    put("/keys/app", "kept", AS_ADMIN);
+    for (String word : List.of("ttl", "version", "cas")) {
+      int status = word.equals("ttl") ? 400 : 405;
+      assertAdvisesEscape(status, put("/keys/app/" + word, "60", AS_ADMIN));
+      assertAdvisesEscape(status, put("/keys/app/" + word + "?ttl=1s", "60", AS_ADMIN));
+      assertAdvisesEscape(405, delete("/keys/app/" + word, AS_ADMIN));
+    }
+    assertEquals("1", field("GET", "/keys", "", "revision"));
+    assertEquals(201, put("/keys/app/db%2Fversion", "17", AS_ADMIN).status());
+    assertEquals("17", get("/keys/app/db%2Fversion", AS_ADMIN).text());
+    assertAdvisesEscape(404, get("/keys/app/db/version", AS_ADMIN));
+  }
+
+  @Test
+  void locksTakeThem() throws IOException {
+    String lease = field("POST", "/locks/jobs/ttl", "{\"ttl\":\"1h\"}", "lease");
+    assertEquals(lease, json(get("/locks/jobs%2Fttl", AS_ADMIN)).at("/holder/lease").asText());
+    assertEquals("true", field("DELETE", "/locks/jobs/ttl?lease=" + lease, "", "released"));
+  }
+
+  @Test
+  void scopesJudgeTheWholeKey() throws IOException {
+    user("ann", Role.WRITE, Scope.of(List.of(Key.of("app/a/"))));
+    String ann = login("ann");
+    assertEquals(201, put("/keys/app/a/1", "v", ann).status());
+    assertError(403, "forbidden", put("/keys/app/b/1", "v", ann));
+    assertError(403, "forbidden", get("/keys/app/a/version", ann));
+  }
+}
