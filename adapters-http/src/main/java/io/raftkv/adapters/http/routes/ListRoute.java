@@ -10,6 +10,8 @@ import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadFailure;
+import io.raftkv.application.edge.FolderScan;
+import io.raftkv.application.edge.Folders;
 import io.raftkv.application.edge.ListCursor;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.key.Key;
@@ -19,6 +21,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class ListRoute {
   static final String[] PARAMETERS = {
     "prefix",
+    "delimiter",
     "start",
     "end",
     "reverse",
@@ -59,21 +63,31 @@ final class ListRoute {
     boolean reverse = query.flag("reverse");
     boolean values = query.flag("values");
     int limit = limit(query, "limit");
+    boolean byFolder = bound(query, "delimiter", call.options().maxKeyBytes()).length > 0;
+    KeyRange range = range(query, call.options().maxKeyBytes());
+    Key last = cursor(query, reverse);
     PageQuery page =
         new PageQuery(
-            List.of(range(query, reverse, call.options().maxKeyBytes())),
+            List.of(last == null ? range : folders(query).after(last, range, reverse)),
             Requests.revision(query),
             reverse,
             limit,
-            values ? PAGE_BYTES_MAX : Long.MAX_VALUE,
+            values || byFolder ? PAGE_BYTES_MAX : Long.MAX_VALUE,
             Requests.consistency(query),
             query.flag("count"));
+    if (byFolder && page.revision() > 0 && !call.watches().isInOneShard(range)) {
+      throw new RequestFault(
+          409,
+          "several_shards",
+          "these folders are in several shards, which count their own revisions; leave out"
+              + " revision, or choose a prefix within one shard");
+    }
     call.onWorker(
         () ->
             call.awaitOnWorker(
                 call.reservation()
                     .read(
-                        () -> call.store().scan(page),
+                        () -> byFolder ? scanFolders(call, page, range) : call.store().scan(page),
                         reply ->
                             reply instanceof PageReply.Page found
                                 ? cut(call, found, values).bytes()
@@ -84,6 +98,17 @@ final class ListRoute {
                     case ReadFailure failure -> call.fail(RequestFault.of(Problems.of(failure)));
                   }
                 }));
+  }
+
+  private static Folders folders(Query query) {
+    return new Folders(query.text("prefix"), query.text("delimiter"));
+  }
+
+  private static CompletableFuture<PageReply> scanFolders(Call call, PageQuery page, KeyRange all) {
+    boolean values = call.query().flag("values");
+    return new FolderScan(
+            call.store(), folders(call.query()), page, values, call.watches().isInOneShard(all))
+        .run();
   }
 
   /**
@@ -106,7 +131,7 @@ final class ListRoute {
     return number <= 0 ? LIMIT_MAX : (int) Math.min(number, LIMIT_MAX);
   }
 
-  private static KeyRange range(Query query, boolean reverse, int maxKeyBytes) {
+  private static KeyRange range(Query query, int maxKeyBytes) {
     KeyRange range = KeyRange.prefix(bound(query, "prefix", maxKeyBytes));
     byte[] start = bound(query, "start", maxKeyBytes);
     if (start.length > 0) {
@@ -115,10 +140,6 @@ final class ListRoute {
     byte[] end = bound(query, "end", maxKeyBytes);
     if (end.length > 0) {
       range = range.to(Key.wrap(end), true);
-    }
-    Key last = cursor(query, reverse);
-    if (last != null) {
-      range = reverse ? range.to(last, false) : range.from(last, false);
     }
     return range;
   }
@@ -151,7 +172,7 @@ final class ListRoute {
   /**
    * The part of a page that fits into one response.
    *
-   * @param names the keys to send, as text
+   * @param names the keys and folders to send, as text
    * @param bytes the approximate length of the JSON, never too small
    */
   private record Cut(
@@ -161,6 +182,7 @@ final class ListRoute {
     long bytes = FRAME_BYTES + Json.printedBytes(call.query().text("prefix"));
     bytes += Json.printedBytes(call.query().text("start"));
     bytes += Json.printedBytes(call.query().text("end"));
+    bytes += Json.printedBytes(call.query().text("delimiter"));
     long cursor = 0;
     List<String> names = new ArrayList<>();
     for (KeyEntry entry : page.entries()) {
@@ -190,13 +212,8 @@ final class ListRoute {
         call,
         cut.bytes(),
         json -> {
-          int count = cut.names().size();
-          json.writeArrayFieldStart("keys");
-          for (String name : cut.names()) {
-            json.writeString(name);
-          }
-          json.writeEndArray();
-          json.writeNumberField("count", count);
+          List<KeyEntry> keys = writeNames(json, call.query(), cut);
+          json.writeNumberField("count", keys.size());
           json.writeBooleanField("has_more", cut.hasMore());
           json.writeNumberField("limit", query.limit());
           if (query.counts()) {
@@ -204,12 +221,11 @@ final class ListRoute {
           }
           echo(json, call.query(), query.reverse());
           if (cut.hasMore()) {
-            Key last = cut.page().entries().get(count - 1).key();
+            Key last = cut.page().entries().get(cut.names().size() - 1).key();
             json.writeStringField("next_cursor", ListCursor.after(last, query.reverse()));
           }
           if (cut.values()) {
-            List<KeyEntry> entries = cut.page().entries().subList(0, count);
-            EntryJson.writeAll(json, "entries", entries, deadlines);
+            EntryJson.writeAll(json, "entries", keys, deadlines);
           }
           json.writeNumberField("revision", cut.page().storeRevision());
           if (query.revision() > 0) {
@@ -218,9 +234,33 @@ final class ListRoute {
         });
   }
 
+  /** Writes the names of the keys and of the folders, and returns the entries of the keys. */
+  private static List<KeyEntry> writeNames(JsonGenerator json, Query query, Cut cut)
+      throws IOException {
+    Folders folders = folders(query);
+    List<KeyEntry> keys = new ArrayList<>();
+    List<String> folderNames = new ArrayList<>();
+    json.writeArrayFieldStart("keys");
+    for (int i = 0; i < cut.names().size(); i++) {
+      KeyEntry entry = cut.page().entries().get(i);
+      if (folders.of(entry.key()) == null) {
+        keys.add(entry);
+        json.writeString(cut.names().get(i));
+      } else {
+        folderNames.add(cut.names().get(i));
+      }
+    }
+    json.writeEndArray();
+    if (!query.text("delimiter").isEmpty()) {
+      json.writeFieldName("folders");
+      json.writeArray(folderNames.toArray(String[]::new), 0, folderNames.size());
+    }
+    return keys;
+  }
+
   private static void echo(JsonGenerator json, Query query, boolean reverse) throws IOException {
     json.writeStringField("prefix", query.text("prefix"));
-    for (String bound : new String[] {"start", "end"}) {
+    for (String bound : new String[] {"delimiter", "start", "end"}) {
       if (!query.text(bound).isEmpty()) {
         json.writeStringField(bound, query.text(bound));
       }

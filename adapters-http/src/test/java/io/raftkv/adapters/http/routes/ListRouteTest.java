@@ -259,4 +259,34 @@ final class ListRouteTest extends HttpTestCase {
     }
     assertError(410, "compacted", get("/keys?revision=2"));
   }
+
+  /** Returns the keys and the folders of each page. */
+  private String pagesByFolder(String query) throws IOException {
+    List<String> pages = new ArrayList<>();
+    String cursor = "";
+    do {
+      JsonNode page = json(get("/keys?" + query + "&cursor=" + cursor));
+      pages.add((page.path("keys") + "" + page.path("folders")).replace("\"", ""));
+      cursor = page.path("next_cursor").asText();
+    } while (!cursor.isEmpty());
+    return String.join(" ", pages);
+  }
+
+  @Test
+  void aDelimiterListsFolders() throws IOException {
+    for (String key : List.of("a", "a%2F", "a/1", "a/b/1", "a/b/2", "a0", "c::d", "z/1", "z/2")) {
+      put("/keys/" + key, "x");
+    }
+    assertEquals("[a,a0,c::d][a/,z/]", pagesByFolder("delimiter=/"));
+    assertEquals("[a][a/] [a0,c::d][] [][z/]", pagesByFolder("delimiter=/&limit=2"));
+    assertEquals("[c::d][z/] [a0][a/] [a][]", pagesByFolder("delimiter=/&limit=2&reverse=true"));
+    assertEquals("[a/,a/1][a/b/]", pagesByFolder("delimiter=/&prefix=a/&limit=3"));
+    assertEquals("[][c::]", pagesByFolder("delimiter=::&prefix=c"));
+    assertEquals("[a0][a/]", pagesByFolder("delimiter=/&start=a/b/2&end=b"));
+    assertEquals("[a][a/]", pagesByFolder("delimiter=/&revision=5"));
+    JsonNode page = json(get("/keys?delimiter=/&prefix=a/&values=true&count=true"));
+    assertEquals(List.of("a/", "a/1"), page.path("entries").findValuesAsText("key"));
+    assertEquals("eA==", page.at("/entries/1/value_base64").asText());
+    assertEquals("2 4", page.path("count") + " " + page.path("total"));
+  }
 }

@@ -201,7 +201,7 @@ final class OpenApiTest extends LockedTestCase {
         }) {
       String target =
           path.equals("/keys")
-              ? "/keys?values=true&count=true&revision=1"
+              ? "/keys?values=true&count=true&revision=1&delimiter=/"
               : path.replace("{key}", "k").replace("{id}", "ab");
       RawHttp.Response response = get(target, AS_ADMIN);
       assertEquals(200, response.status(), path);
