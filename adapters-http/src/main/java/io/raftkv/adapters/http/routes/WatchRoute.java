@@ -28,6 +28,7 @@ final class WatchRoute {
 
   static final String[] PARAMETERS = {
     "prefix",
+    "key",
     "operations",
     "start_revision",
     "send_initial_value",
@@ -51,15 +52,9 @@ final class WatchRoute {
 
   private static WatchQuery query(Call call) {
     Query query = call.query();
-    byte[] prefix = query.text("prefix").getBytes(StandardCharsets.UTF_8);
-    if (prefix.length > call.options().maxKeyBytes()) {
-      throw RequestFault.badRequest(
-          "key_too_large",
-          "prefix is longer than any key: " + call.options().maxKeyBytes() + " bytes at most");
-    }
+    KeyRange range = range(query, call.options().maxKeyBytes());
     Set<KeyChange.Kind> kinds = kinds(query.text("operations"));
     boolean initial = query.flag("send_initial_value");
-    KeyRange range = KeyRange.prefix(prefix);
     String header = call.requestHeaders().getFirst(LAST_EVENT_ID);
     String id = header == null ? query.get(LAST_EVENT_PARAMETER) : header;
     ResumeToken token = id == null ? null : ResumeTokens.parse(id, range);
@@ -74,6 +69,18 @@ final class WatchRoute {
     }
     return new WatchQuery(
         range, kinds, start.revision(), start.seen(), initial, progressInterval(query));
+  }
+
+  private static KeyRange range(Query query, int maxKeyBytes) {
+    byte[] prefix = ListRoute.bound(query, "prefix", maxKeyBytes);
+    String key = query.get("key");
+    if (key == null) {
+      return KeyRange.prefix(prefix);
+    }
+    if (prefix.length > 0) {
+      throw RequestFault.badRequest("invalid_request", "give one of key and prefix");
+    }
+    return KeyRange.of(Requests.key(key.getBytes(StandardCharsets.UTF_8), maxKeyBytes));
   }
 
   private static Duration progressInterval(Query query) {

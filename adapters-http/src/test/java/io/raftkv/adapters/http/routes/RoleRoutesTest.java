@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.LockedTestCase;
+import io.raftkv.adapters.http.RawHttp;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +39,29 @@ final class RoleRoutesTest extends LockedTestCase {
   private String annWithoutRole() throws IOException {
     String ann = "{\"username\":\"ann\",\"password\":\"password-of-ann\",\"role\":\"none\"}";
     return "/auth/users/" + json(send("POST", "/auth/users", ann, AS_ADMIN)).path("id").asText();
+  }
+
+  @Test
+  void aUserWithOneKeyWatchesOnlyThatKey() throws IOException {
+    String role = "{\"name\":\"one\",\"permissions\":[{\"access\":\"read\",\"key\":\"a\"}]}";
+    send("POST", "/auth/roles", role, AS_ADMIN);
+    send("POST", annWithoutRole() + "/grant", "{\"role\":\"one\"}", AS_ADMIN);
+    send("PUT", "/keys/a", "v", AS_ADMIN);
+    send("PUT", "/keys/b", "v", AS_ADMIN);
+    assertEquals("event: watch", secondEventForAnn("a"));
+    assertEquals("event: progress", secondEventForAnn("b"));
+  }
+
+  private String secondEventForAnn(String key) throws IOException {
+    try (RawHttp stream = server.connect()) {
+      stream.send(
+          "GET /watch?send_initial_value=true&key=%s HTTP/1.0\r\nHost: t\r\n%s\r\n\r\n"
+              .formatted(key, login("ann")));
+      stream.skipHead();
+      assertEquals("event: open", stream.line());
+      stream.skipHead(); // an event ends with an empty line, too
+      return stream.line();
+    }
   }
 
   private String put(String path, String body) throws IOException {

@@ -86,6 +86,25 @@ final class WatchRouteTest extends HttpTestCase {
   }
 
   @Test
+  void watchOfOneKeyLeavesOutLongerKeysAndResumes() throws IOException {
+    put("/keys/a/b", "1");
+    put("/keys/a/b/c", "2");
+    RawHttp stream = watch("key=a/b&send_initial_value=true");
+    event(stream);
+    assertTrue(event(stream).contains("\"key\":\"a/b\",\"value\":\"1\""));
+    assertEquals("event: progress | id: 2 | data: {\"revision\":2}", event(stream));
+    put("/keys/a/bc", "3");
+    delete("/keys/a/b");
+    String deleted = event(stream);
+    assertTrue(deleted.startsWith(watched("4", "{\"key\":\"a/b\",")), deleted);
+    RawHttp resumed = watch("key=a/b", "Last-Event-ID: 1");
+    event(resumed);
+    assertEquals(deleted, event(resumed));
+    assertError(400, "invalid_key", get("/watch?key="));
+    assertError(400, "invalid_request", get("/watch?key=a&prefix=a"));
+  }
+
+  @Test
   void changesShowWhatTheyReplacedIfAsked() throws IOException {
     assertEquals(201, post("/leases", "{\"ttl\":\"1h\",\"id\":\"ab\"}").status());
     RawHttp stream = watch("previous=true");
