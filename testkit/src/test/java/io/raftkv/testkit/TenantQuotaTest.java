@@ -58,7 +58,7 @@ final class TenantQuotaTest {
   private static final Scope ACME = Scope.rootedAt(Key.of("t/acme/"));
   private static final KeyRange RANGE = ACME.ranges().parts().getFirst();
   private static final int QUOTA = 4_000;
-  private static final WriteReply FULL = new WriteReply.Refused(Refusal.STORE_FULL);
+  private static final WriteReply FULL = new WriteReply.Refused(Refusal.OVER_QUOTA);
 
   private final LiveStore live =
       new LiveStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());
@@ -139,7 +139,7 @@ final class TenantQuotaTest {
     Opening one = watch(acme);
     assertInstanceOf(WatchSignal.Opened.class, one.first());
     Opening refused = watch(acme);
-    assertEquals(new WatchSignal.Refused(Refusal.STORE_FULL), refused.first());
+    assertEquals(new WatchSignal.Refused(Refusal.OVER_QUOTA), refused.first());
     assertInstanceOf(WatchSignal.Opened.class, watch(beta).first());
 
     refused.watch().cancel();
@@ -157,7 +157,7 @@ final class TenantQuotaTest {
 
     assertInstanceOf(AccountReply.Done.class, accounts.addKey(acme, key).join());
     assertEquals(
-        new AccountReply.Unavailable<>(Refusal.STORE_FULL), accounts.addKey(acme, key).join());
+        new AccountReply.Unavailable<>(Refusal.OVER_QUOTA), accounts.addKey(acme, key).join());
   }
 
   @Test

@@ -254,8 +254,8 @@ final class KvStoreServiceTest {
   void refusedWriteGetsTheRightStatusAndRetryAfter(Refusal why) {
     served.log.answer = new AppendReply.Refused(why);
     StatusRuntimeException fault = fault(() -> put("a", "1"));
-    boolean useless =
-        why == Refusal.TOO_LARGE || why == Refusal.STORE_FULL; // a retry does not help
+    boolean useless = // a retry does not help
+        why == Refusal.TOO_LARGE || why == Refusal.STORE_FULL || why == Refusal.OVER_QUOTA;
     assertEquals(
         useless ? Status.Code.RESOURCE_EXHAUSTED : Status.Code.UNAVAILABLE,
         fault.getStatus().getCode());

@@ -317,7 +317,7 @@ public final class AccountService implements Accounts {
     }
     Key root = caller.root();
     if (root != null && !tenants.hasRoomFor(root, key)) {
-      return CompletableFuture.completedFuture(new AccountReply.Unavailable<>(Refusal.STORE_FULL));
+      return CompletableFuture.completedFuture(new AccountReply.Unavailable<>(Refusal.OVER_QUOTA));
     }
     return directory.change(
         caller,

@@ -60,7 +60,7 @@ final class GuardedLeases implements Leases {
     return tenants.beginGrant(root)
         ? leases.grant(timeToLive, id).whenComplete((_, _) -> tenants.endGrant(root))
         : CompletableFuture.completedFuture(
-            new LeaseReply.Failed<>(new WriteReply.Refused(Refusal.STORE_FULL)));
+            new LeaseReply.Failed<>(new WriteReply.Refused(Refusal.OVER_QUOTA)));
   }
 
   /** Renews a lease if the caller may change all its keys, since their lives depend on it. */

@@ -135,7 +135,7 @@ public final class Tenants {
   synchronized @Nullable Refusal beginWatch(Key root, KeyRange range) {
     long bytes = bytesOf(range);
     if (!hasRoom(root, bytes, watches)) {
-      return Refusal.STORE_FULL;
+      return Refusal.OVER_QUOTA;
     }
     if (watches.getOrDefault(root, 0L) + bytes > ALL_WATCHES_BYTES - watchBytes) {
       return Refusal.OVERLOADED;

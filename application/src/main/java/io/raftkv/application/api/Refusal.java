@@ -14,6 +14,12 @@ public enum Refusal {
    * do those that free memory.
    */
   STORE_FULL,
+  /**
+   * The keys use up the quota of their shard, so more memory would not help. Only the node that
+   * answers the client gives this reason: nodes tell each other {@link #STORE_FULL}, which all
+   * versions know.
+   */
+  OVER_QUOTA,
   /** The disk is full. Reads continue, and writes resume once there is room. */
   DISK_FULL,
   /**

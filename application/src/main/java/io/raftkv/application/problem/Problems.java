@@ -33,6 +33,13 @@ public final class Problems {
               Kind.NO_ROOM,
               "store_full",
               "the store is full; delete what nobody needs, or give its servers more memory");
+      case OVER_QUOTA ->
+          new Problem(
+              Kind.NO_ROOM,
+              "store_full",
+              "the quota of this tenant or shard is used up; delete keys or leases that nobody"
+                  + " needs, or have an admin raise it with kvcli shard keep-together PREFIX --quota"
+                  + " SIZE");
       case DISK_FULL -> unavailable("disk_full", "the disk is full; make room, then retry");
       case LOG_STALLED ->
           unavailable("log_stalled", "the log gets no new file; see the server's log, then retry");

@@ -57,6 +57,11 @@ record Delivery(ShardGroups groups, Sender sender, TransactionCounts counts) {
               return answer == null
                   ? Part.place(holder, groups).write(sender, call, route.nextAttempt())
                   : CompletableFuture.completedFuture(answer);
-            });
+            })
+        .thenApply(
+            reply ->
+                reply.refusal() == Refusal.STORE_FULL
+                    ? call.refused(groups.distant().survey().whyFull(holder))
+                    : reply);
   }
 }

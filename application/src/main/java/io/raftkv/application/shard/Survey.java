@@ -140,6 +140,19 @@ public final class Survey {
     return limits;
   }
 
+  /** Returns why a group has no room: its own quota, unless its nodes have less memory for it. */
+  Refusal whyFull(long id) {
+    Shard shard = groups.map().find(id);
+    long quota = shard == null ? 0 : groups.map().quotaOf(shard);
+    if (quota == 0) {
+      return Refusal.STORE_FULL;
+    }
+    List<SurveyReply.Report> nodes = reports.values().stream().map(Heard::report).toList();
+    return quota <= limits(nodes, Map.of()).getOrDefault(id, Long.MAX_VALUE)
+        ? Refusal.OVER_QUOTA
+        : Refusal.STORE_FULL;
+  }
+
   /** Asks all nodes that answer. The future completes when their reports count. */
   CompletableFuture<Void> refresh() {
     long now = System.nanoTime();

@@ -189,9 +189,10 @@ final class TwoPhaseCommit {
     List<KeyEntry> entries =
         keys.keySet().stream().flatMap(group -> claimed(group).entries().stream()).toList();
     Rehearsal rehearsal = new Rehearsal(command, entries, leases);
-    if (keys.keySet().stream()
-        .anyMatch(group -> rehearsal.addedBytes(keysOf(group)) > claimed(group).roomBytes())) {
-      return abort(call.refused(Refusal.STORE_FULL));
+    for (long group : keys.keySet()) {
+      if (rehearsal.addedBytes(keysOf(group)) > claimed(group).roomBytes()) {
+        return abort(call.refused(groups.distant().survey().whyFull(group)));
+      }
     }
     if (home == 0 && others().anyMatch(group -> isTooLarge(rehearsal.edits(keysOf(group))))) {
       return abort(call.refused(Refusal.TOO_LARGE));

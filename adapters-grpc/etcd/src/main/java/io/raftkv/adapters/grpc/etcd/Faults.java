@@ -80,7 +80,7 @@ final class Faults {
     return switch (why) {
       case NO_LEADER -> NO_LEADER;
       case OVERLOADED -> TOO_MANY_REQUESTS;
-      case STORE_FULL, DISK_FULL -> NO_SPACE;
+      case STORE_FULL, OVER_QUOTA, DISK_FULL -> NO_SPACE;
       case TIMED_OUT -> TIMED_OUT;
       case TOO_LARGE -> TOO_LARGE;
       case SHUTTING_DOWN -> STOPPED;
