@@ -16,7 +16,6 @@ import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +32,7 @@ final class Orders {
   private final ShardRules rules;
   private final List<KeyRange> unbroken;
   private final Placement placement;
+  private final MoveReasons reasons;
 
   /**
    * The steps for a request, in their order.
@@ -47,6 +47,7 @@ final class Orders {
     this.rules = rules;
     this.unbroken = unbroken;
     this.placement = new Placement(layout, rules.replicas());
+    this.reasons = new MoveReasons(layout);
   }
 
   /**
@@ -188,13 +189,7 @@ final class Orders {
     }
     if (!shard.replicas().containsKey(move.from())
         || (to != null && shard.replicas().containsKey(to))) {
-      return refused(
-          "wrong_nodes",
-          "shard "
-              + shard.id()
-              + " is on "
-              + String.join(", ", shard.replicas().keySet())
-              + "; move it from one of these nodes to another node");
+      return refused("wrong_nodes", reasons.wrongNodes(shard));
     }
     if (shard.attempt() == 0) { // its first nodes have not created the group yet
       return busy(shard.id());
@@ -348,24 +343,11 @@ final class Orders {
   }
 
   private Order noRoom(Node node, Shard shard) {
-    return refused(
-        "no_room",
-        String.format(
-            Locale.ROOT,
-            "%s has no room for the %d bytes of shard %d: it uses %d of %d; move other shards away from it first",
-            node.id(),
-            layout.group(shard.id()).bytes(),
-            shard.id(),
-            placement.bytesOf(node.id()),
-            node.quotaBytes()));
+    return refused("no_room", reasons.noRoom(node, shard, placement.bytesOf(node.id())));
   }
 
-  private static Order nowhere(Shard shard) {
-    return refused(
-        "no_room",
-        "no other node answers and has room for shard "
-            + shard.id()
-            + "; add a node, or lower shards.replicas");
+  private Order nowhere(Shard shard) {
+    return refused("no_room", reasons.nowhere(shard));
   }
 
   private static Order emptyRange() {

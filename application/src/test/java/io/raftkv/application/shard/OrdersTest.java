@@ -87,6 +87,21 @@ final class OrdersTest {
   }
 
   @Test
+  void aMoveOnThreeNodesSaysThatThereIsNoFourth() {
+    SimulatedCluster three = new SimulatedCluster(rules(3, 0, 0), 3, 0);
+    three.order(orders -> orders.split(range(10, 50), 0, false));
+    String reason =
+        "shard 1 is on every node of the cluster (n1, n2, n3), and there is no fourth node to move"
+            + " a replica to; add a node first, or lower shards.replicas to keep fewer copies";
+    Reply noRoom = new Reply.Failed(new ChangeReply.Refused("no_room", reason));
+    assertEquals(noRoom, three.orders().move(new Shards.MoveReplica(1, "n1", null)).reply());
+    assertEquals(noRoom, three.orders().drain("n1").reply());
+    assertEquals(
+        new Reply.Failed(new ChangeReply.Refused("wrong_nodes", reason)),
+        three.orders().move(new Shards.MoveReplica(1, "n1", "n2")).reply());
+  }
+
+  @Test
   void theMoveOfAReplicaCanBeCancelled() {
     Shard before = cluster.map().live().getFirst();
     assertRefused("not_moving", orders -> orders.keepReplicas(1));
