@@ -110,7 +110,8 @@ final class GuardedLocks implements Locks {
   private static Listing readable(Caller who, Listing page) {
     return new Listing(
         page.locks().stream()
-            .filter(lock -> !(decide(who, Action.READ_KEYS, lock.name()) instanceof Decision.Denied))
+            .filter(
+                lock -> !(decide(who, Action.READ_KEYS, lock.name()) instanceof Decision.Denied))
             .toList(),
         page.next());
   }

@@ -221,7 +221,14 @@ final class NodeState implements NodeInspection {
       case REMOVED -> because("removed", "the node was removed from its cluster");
       case DIVERGED -> because("diverged", "the node's state differs from that of the other nodes");
       case OUTDATED -> because("outdated", "the node runs an older version than the others");
-      case OVERLOADED, STORE_FULL, OVER_QUOTA, TIMED_OUT, TOO_LARGE, UPGRADING, MOVED, SHUTTING_DOWN ->
+      case OVERLOADED,
+          STORE_FULL,
+          OVER_QUOTA,
+          TIMED_OUT,
+          TOO_LARGE,
+          UPGRADING,
+          MOVED,
+          SHUTTING_DOWN ->
           because("not_ready", "the log accepts no writes at the moment");
     };
   }

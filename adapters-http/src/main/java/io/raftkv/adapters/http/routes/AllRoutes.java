@@ -47,7 +47,7 @@ public final class AllRoutes {
     routes
         .add(
             Route.at("/keys/{key}")
-.withSlashes()
+                .withSlashes()
                 .on(
                     Methods.GET,
                     Rule.READ_KEYS,
@@ -59,7 +59,7 @@ public final class AllRoutes {
                 .on(Methods.DELETE, Rule.WRITE_KEYS, "delete a key", keys::delete))
         .add(
             Route.at("/keys/{key}/ttl")
-.withSlashes()
+                .withSlashes()
                 .on(
                     Methods.GET,
                     Rule.READ_KEYS,
@@ -69,7 +69,7 @@ public final class AllRoutes {
                 .on(Methods.PUT, Rule.WRITE_KEYS, "set the time to live", details::putTtl, "ttl"))
         .add(
             Route.at("/keys/{key}/cas")
-.withSlashes()
+                .withSlashes()
                 .on(
                     Methods.POST,
                     Rule.WRITE_KEYS,
@@ -77,7 +77,7 @@ public final class AllRoutes {
                     details::compareAndSet))
         .add(
             Route.at("/keys/{key}/version")
-.withSlashes()
+                .withSlashes()
                 .on(
                     Methods.GET,
                     Rule.READ_KEYS,
@@ -172,7 +172,7 @@ public final class AllRoutes {
                 LockRoutes.LIST_PARAMETERS));
     routes.add(
         Route.at("/locks/{name}")
-.withSlashes()
+            .withSlashes()
             .lasting()
             .on(
                 Methods.GET,

@@ -10,7 +10,6 @@ import io.raftkv.application.api.AnswerSizes;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.duration.GoDuration;
-import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;

@@ -54,7 +54,8 @@ final class SlashesTest extends LockedTestCase {
 
   @Test
   void pathsThatProxiesRewriteAreRefused() throws IOException {
-    for (String name : List.of("a/", "/a", "a//b", "a/./b", "a/..", "a/%2E./b", "a/..;/b", "a//ttl")) {
+    for (String name :
+        List.of("a/", "/a", "a//b", "a/./b", "a/..", "a/%2E./b", "a/..;/b", "a//ttl")) {
       assertAdvisesEscape(404, put("/keys/" + name, "v", AS_ADMIN));
       assertAdvisesEscape(404, send("POST", "/locks/" + name, "{\"ttl\":\"1h\"}", AS_ADMIN));
     }

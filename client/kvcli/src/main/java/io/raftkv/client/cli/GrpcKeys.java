@@ -115,7 +115,7 @@ final class GrpcKeys implements KeyServer {
               found.add(found(entry));
             }
           }
-          return new Listing(keys, found, entries.hasNext());
+          return new Listing(keys, found, List.of(), entries.hasNext());
         });
   }
 

@@ -84,11 +84,17 @@ final class HttpKeys implements KeyServer {
 
   @Override
   public Listing list(String prefix, int limit, boolean stale, boolean values) {
+    return list(prefix, "", limit, stale, values);
+  }
+
+  @Override
+  public Listing list(String prefix, String delimiter, int limit, boolean stale, boolean values) {
     List<String> keys = new ArrayList<>();
+    List<String> folders = new ArrayList<>();
     List<Found> found = new ArrayList<>();
     String cursor = "";
     do {
-      int wanted = limit <= 0 ? 0 : limit - keys.size();
+      int wanted = limit <= 0 ? 0 : limit - keys.size() - folders.size();
       String target =
           "/keys?limit="
               + wanted
@@ -96,14 +102,16 @@ final class HttpKeys implements KeyServer {
               + ServerCalls.escaped(prefix)
               + "&cursor="
               + cursor
+              + (delimiter.isEmpty() ? "" : "&delimiter=" + ServerCalls.escaped(delimiter))
               + (stale ? "&" + STALE : "")
               + (values ? "&values=true" : "");
       JsonNode page = server.call("GET", target, NOTHING).orFail().json();
       page.path("keys").forEach(key -> keys.add(key.asText()));
+      page.path("folders").forEach(folder -> folders.add(folder.asText()));
       page.path("entries").forEach(entry -> found.add(found(entry)));
       cursor = page.path("next_cursor").asText();
-    } while (!cursor.isEmpty() && (limit <= 0 || keys.size() < limit));
-    return new Listing(keys, found, !cursor.isEmpty());
+    } while (!cursor.isEmpty() && (limit <= 0 || keys.size() + folders.size() < limit));
+    return new Listing(keys, found, folders, !cursor.isEmpty());
   }
 
   private static Found found(JsonNode entry) {

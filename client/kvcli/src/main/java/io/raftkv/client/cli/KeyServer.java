@@ -50,9 +50,10 @@ interface KeyServer extends AutoCloseable {
    * The keys of a list, in ascending order.
    *
    * @param values the value of each key, in the same order; empty if only the keys were read
+   * @param folders the folders, if the list is by folder
    * @param hasMore whether the limit has cut off further keys
    */
-  record Listing(List<String> keys, List<Found> values, boolean hasMore) {}
+  record Listing(List<String> keys, List<Found> values, List<String> folders, boolean hasMore) {}
 
   /**
    * Returns keys in ascending order.
@@ -62,6 +63,14 @@ interface KeyServer extends AutoCloseable {
    * @param values whether to read the values as well
    */
   Listing list(String prefix, int limit, boolean stale, boolean values);
+
+  /** Works as {@link #list}, but folds the keys that have the delimiter after the prefix. */
+  default Listing list(String prefix, String delimiter, int limit, boolean stale, boolean values) {
+    if (!delimiter.isEmpty()) {
+      throw new CliFault(CliFault.USAGE, "--delimiter needs --protocol http");
+    }
+    return list(prefix, limit, stale, values);
+  }
 
   /**
    * Writes a key if it has the expected version, and returns the new version. Version 0 means that

@@ -25,6 +25,12 @@ final class ListCommand implements Runnable {
   private String prefix = "";
 
   @Option(
+      names = "--delimiter",
+      paramLabel = "TEXT",
+      description = "show keys that have this text after PREFIX as folders; usually /")
+  private String delimiter = "";
+
+  @Option(
       names = "--limit",
       paramLabel = "N",
       description = "maximum number of keys; 0 for all; default 1000")
@@ -51,14 +57,16 @@ final class ListCommand implements Runnable {
     int limit = given == null ? LIMIT : given;
     KeyServer.Listing found;
     try (KeyServer server = cli.keys()) {
-      found = server.list(begin, limit, stale, values);
+      found = server.list(begin, delimiter, limit, stale, values);
     }
     if (cli.json()) {
       printJson(found, begin, limit);
-    } else if (found.keys().isEmpty()) {
+    } else if (found.keys().isEmpty() && found.folders().isEmpty()) {
       cli.out().println("No keys found");
     } else {
-      cli.out().println("Found " + found.keys().size() + " keys:");
+      String folders = delimiter.isEmpty() ? "" : found.folders().size() + " folders and ";
+      cli.out().println("Found " + folders + found.keys().size() + " keys:");
+      found.folders().forEach(folder -> cli.out().println(cli.shown(folder)));
       if (values) {
         printValues(found);
       } else {
@@ -86,6 +94,9 @@ final class ListCommand implements Runnable {
     Map<String, Object> fields =
         KeyCommands.fields("keys", keys, "count", keys.size(), "prefix", begin, "limit", limit);
     fields.put("has_more", found.hasMore());
+    if (!delimiter.isEmpty()) {
+      fields.put("folders", found.folders());
+    }
     if (values) {
       List<Map<String, Object>> entries = new ArrayList<>();
       for (int i = 0; i < keys.size(); i++) {

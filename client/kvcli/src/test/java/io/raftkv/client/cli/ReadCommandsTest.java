@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -132,6 +133,20 @@ final class ReadCommandsTest {
         "{\"key\":\"k\",\"size\":1,\"value\":\"v\",\"version\":1,\"revision\":9}\n",
         new String(
             printed(new byte[] {'v'}, "--json", "get", "k", "--details"), StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void listsByFolder() throws IOException {
+    String page = "{\"keys\":[\"a\"],\"folders\":[\"b/\",\"c/\"],\"next_cursor\":\"x\"}";
+    try (CannedServer server = CannedServer.http("127.0.0.1", page)) {
+      Map<String, String> environment = Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.port());
+      assertEquals(
+          new Ended(0, "Found 2 folders and 1 keys:\nb/\nc/\na\n", ""),
+          Ended.of(environment, "list", "--delimiter", "/", "--limit", "3"));
+      assertEquals(List.of("GET /keys?limit=3&prefix=&cursor=&delimiter=%2F "), server.requests());
+      String json = Ended.of(environment, "--json", "list", "--delimiter=/", "--limit=3").out();
+      assertTrue(json.contains("\"has_more\":true,\"folders\":[\"b/\",\"c/\"]"), json);
+    }
   }
 
   @Test
