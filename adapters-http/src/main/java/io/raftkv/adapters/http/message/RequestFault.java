@@ -49,6 +49,11 @@ public final class RequestFault extends RuntimeException {
     return new RequestFault(status, code, text(), true, numbers, retryAfter);
   }
 
+  /** Returns the same fault with a longer text. */
+  public RequestFault adding(String more) {
+    return new RequestFault(status, code, text() + more, closing, numbers, retryAfter);
+  }
+
   public boolean isClosing() {
     return closing;
   }

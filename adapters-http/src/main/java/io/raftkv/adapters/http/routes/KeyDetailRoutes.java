@@ -18,7 +18,6 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.VersionedValue;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +26,6 @@ import org.jspecify.annotations.Nullable;
 final class KeyDetailRoutes {
   /** The most bytes of JSON around a key and its value. */
   private static final long FRAME_BYTES = 128;
-
-  /** The body that some HTTP libraries send when they have nothing to say. */
-  private static final byte[] EMPTY_OBJECT = {'{', '}'};
 
   private static final Set<String> CAS_FIELDS =
       Set.of("expected_version", "new_value", "new_value_base64", "ttl", "lease");
@@ -87,15 +83,21 @@ final class KeyDetailRoutes {
         });
   }
 
-  /** Refuses a value, whose sender means to write the key a/ttl and not to let the key a expire. */
+  /**
+   * Sets the time to live. The sender of a body probably means to write the key a/b/ttl, and not to
+   * let a/b expire. A key without plain slashes ignores the body, which older clients may send.
+   */
   void putTtl(Call call) {
+    if (!KeyRoutes.hasPlainSlash(call)) {
+      setTtl(call);
+      return;
+    }
     call.body(
         body -> {
-          if (body.length > 0 && !Arrays.equals(body, EMPTY_OBJECT)) {
+          if (body.length > 0) {
             throw RequestFault.badRequest(
-                call.query().get("ttl") == null ? "invalid_ttl" : "invalid_request",
-                "this path sets a time to live by ?ttl=10s, and takes no body"
-                    + call.route().endingHint());
+                "invalid_request",
+                "this path sets a time to live, and takes no body" + call.route().endingHint());
           }
           setTtl(call);
         });
@@ -105,6 +107,9 @@ final class KeyDetailRoutes {
     Preconditions.refuse(call.requestHeaders());
     RequestId id = Requests.id(call);
     Key key = Requests.key(call);
+    if (call.query().get("ttl") == null) {
+      throw Requests.invalidTtl().adding(call.route().endingHint());
+    }
     Duration ttl =
         GoDuration.parse(call.query().text("ttl"))
             .filter(parsed -> !parsed.isNegative())

@@ -154,10 +154,12 @@ final class KeyRoutes {
   /** Returns the error for a missing key. A path like /keys/a/b/ttl may have meant another key. */
   static RequestFault notFound(Call call) {
     RequestFault fault = RequestFault.of(Problems.keyNotFound());
-    boolean keyHasPlainSlash = RequestLine.path(call.exchange()).split("/", -1).length > 4;
-    return keyHasPlainSlash
-        ? new RequestFault(fault.status(), fault.code(), fault.text() + call.route().endingHint())
-        : fault;
+    return hasPlainSlash(call) ? fault.adding(call.route().endingHint()) : fault;
+  }
+
+  /** Returns whether the key has a plain slash, in a path like /keys/{key}/ttl. */
+  static boolean hasPlainSlash(Call call) {
+    return RequestLine.path(call.exchange()).chars().filter(c -> c == '/').count() > 3;
   }
 
   /** Answers with the error of a failed write, or continues with the outcome. */

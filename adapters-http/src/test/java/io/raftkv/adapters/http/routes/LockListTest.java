@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.LockedTestCase;
+import io.raftkv.application.edge.ListCursor;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.key.Key;
@@ -85,10 +86,14 @@ final class LockListTest extends LockedTestCase {
     }
     user("ann", Role.READ, Scope.of(List.of(Key.of("part/a"), Key.of("t/"))));
     assertEquals("[[t/job]]", pages("", login("ann")));
+    contend("t/z", "a1");
+    user("cy", Role.READ, Scope.of(List.of(Key.of("other/"), Key.of("t/z/"))));
+    String cursor = json(get("/locks?limit=1", login("cy"))).path("next_cursor").asText();
+    assertEquals(Key.of("t/z/"), ListCursor.parse(cursor, false), "names no hidden key");
     String tenant =
         "{\"username\":\"bob\",\"password\":\"password-of-bob\",\"role\":\"read\",\"root\":\"t/\"}";
     assertEquals(201, send("POST", "/auth/users", tenant, AS_ADMIN).status());
     assertEquals("job/a1", json(get("/locks", login("bob"))).at("/locks/0/holder/key").asText());
-    assertEquals("[[job]]", pages("", login("bob")));
+    assertEquals("[[job, z]]", pages("", login("bob")));
   }
 }

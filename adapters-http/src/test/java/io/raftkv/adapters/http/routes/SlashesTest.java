@@ -33,7 +33,7 @@ final class SlashesTest extends LockedTestCase {
     assertEquals("config/db/port", field("GET", path + "/version", "", "key"));
     String cas = "{\"expected_version\":1,\"new_value\":\"1\"}";
     assertEquals("2", field("POST", path + "/cas", cas, "version"));
-    assertEquals("1h0m0s", field("PUT", path + "/ttl?ttl=1h", "{}", "ttl"));
+    assertEquals("1h0m0s", field("PUT", path + "/ttl?ttl=1h", "", "ttl"));
     assertEquals("1h0m0s", field("GET", path + "/ttl", "", "ttl"));
     assertEquals(204, delete(path, AS_ADMIN).status());
     assertEquals("key not found", field("GET", path, "", "error"));
@@ -64,17 +64,24 @@ final class SlashesTest extends LockedTestCase {
 
   @Test
   void aKeyThatEndsInARoutesWordNeverChangesItsParent() throws IOException {
-    put("/keys/app", "kept", AS_ADMIN);
+    put("/keys/a/b", "kept", AS_ADMIN);
     for (String word : List.of("ttl", "version", "cas")) {
       int status = word.equals("ttl") ? 400 : 405;
-      assertAdvisesEscape(status, put("/keys/app/" + word, "60", AS_ADMIN));
-      assertAdvisesEscape(status, put("/keys/app/" + word + "?ttl=1s", "60", AS_ADMIN));
-      assertAdvisesEscape(405, delete("/keys/app/" + word, AS_ADMIN));
+      assertAdvisesEscape(status, put("/keys/a/b/" + word, "60", AS_ADMIN));
+      assertAdvisesEscape(status, put("/keys/a/b/" + word + "?ttl=1s", "60", AS_ADMIN));
+      assertAdvisesEscape(405, delete("/keys/a/b/" + word, AS_ADMIN));
     }
     assertEquals("1", field("GET", "/keys", "", "revision"));
     assertEquals(201, put("/keys/app/db%2Fversion", "17", AS_ADMIN).status());
     assertEquals("17", get("/keys/app/db%2Fversion", AS_ADMIN).text());
     assertAdvisesEscape(404, get("/keys/app/db/version", AS_ADMIN));
+  }
+
+  @Test
+  void aKeyWithoutPlainSlashesStillIgnoresTheBodyOfItsTimeToLive() throws IOException {
+    put("/keys/app", "kept", AS_ADMIN);
+    assertAdvisesEscape(400, put("/keys/app/ttl", "60", AS_ADMIN));
+    assertEquals("app", field("PUT", "/keys/app/ttl?ttl=1h", "{}", "key"));
   }
 
   @Test
