@@ -18,10 +18,8 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.Retention;
-import java.lang.reflect.Proxy;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -59,17 +57,14 @@ final class FolderScanTest extends ShardsTestCase {
 
   /** Returns a store that only scans, and shows each page to the listener. */
   private KeyValueStore afterEachScan(Consumer<PageReply.Page> listener) {
-    return (KeyValueStore)
-        Proxy.newProxyInstance(
-            getClass().getClassLoader(),
-            new Class<?>[] {KeyValueStore.class},
-            (_, _, arguments) -> {
-              PageReply reply = store().scan((PageQuery) arguments[0]).join();
-              if (reply instanceof PageReply.Page page) {
-                listener.accept(page);
-              }
-              return CompletableFuture.completedFuture(reply);
-            });
+    return scanning(
+        query -> {
+          PageReply reply = store().scan(query).join();
+          if (reply instanceof PageReply.Page page) {
+            listener.accept(page);
+          }
+          return reply;
+        });
   }
 
   @Test

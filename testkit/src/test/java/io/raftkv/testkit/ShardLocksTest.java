@@ -8,17 +8,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.LockReply;
 import io.raftkv.application.api.Locks;
+import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.Watches;
 import io.raftkv.application.lock.KeyLocks;
 import io.raftkv.application.rooted.Root;
 import io.raftkv.application.shard.ShardedWatches;
 import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Locks and elections at a node that lacks their shard. */
@@ -92,17 +95,26 @@ final class ShardLocksTest extends ShardsTestCase {
     assertEquals(List.of("a", "o", "z"), names(done(locks.list(new byte[0], null, 10))));
   }
 
+  private static PageQuery ofOneKey(PageQuery query) {
+    return new PageQuery(query.ranges(), query.revision(), false, 1, 1, query.consistency());
+  }
+
   @Test
   void theSearchForLocksEndsAfterBoundedWork() {
-    Value large = Value.wrap(new byte[600_000]); // one of them fills a scan
-    for (int i = 0; i < 300; i++) {
-      store().put(Key.of("k" + i), large, null, Precondition.NONE, null).join();
-    }
+    store()
+        .batch(
+            IntStream.range(0, 300)
+                .<Command.Change>mapToObj(
+                    i -> new Command.Put(Key.of("k" + i), Value.EMPTY, 0, Precondition.NONE))
+                .toList(),
+            null)
+        .join();
+    Locks slow = new KeyLocks(scanning(query -> store().scan(ofOneKey(query)).join()), watches);
     var _ = done(acquire(locks, NAME));
 
-    Locks.Listing first = done(locks.list(new byte[0], null, 10));
+    Locks.Listing first = done(slow.list(new byte[0], null, 10));
     assertEquals(List.of(), names(first));
-    Locks.Listing last = done(locks.list(new byte[0], first.next(), 10));
+    Locks.Listing last = done(slow.list(new byte[0], first.next(), 10));
     assertEquals(List.of("n/job"), names(last));
     assertNull(last.next());
   }

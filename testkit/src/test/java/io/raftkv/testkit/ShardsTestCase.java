@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.Origin;
+import io.raftkv.application.api.PageQuery;
+import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
@@ -19,14 +21,17 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.StateMachine;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 
 /** A store over several groups. The keys that begin with m/ can get a shard of their own. */
@@ -63,6 +68,16 @@ abstract class ShardsTestCase {
 
   KeyValueStore store() {
     return stores.forCaller(ANYBODY);
+  }
+
+  /** Returns a store that can only scan, and does so with the function. */
+  static KeyValueStore scanning(Function<PageQuery, PageReply> scan) {
+    return (KeyValueStore)
+        Proxy.newProxyInstance(
+            KeyValueStore.class.getClassLoader(),
+            new Class<?>[] {KeyValueStore.class},
+            (_, _, arguments) ->
+                CompletableFuture.completedFuture(scan.apply((PageQuery) arguments[0])));
   }
 
   static void await(String what, BooleanSupplier holds) {
