@@ -47,6 +47,11 @@ record Answer(int status, HttpHeaders headers, Body body) {
     return status == 503 && FOR_ANOTHER_SERVER.contains(json().path("code").asText());
   }
 
+  /** Returns whether the same request may succeed later, without any change by the user. */
+  boolean isTemporaryFailure() {
+    return status == 408 || status == 429 || status == 503 || isProxyFailure();
+  }
+
   /**
    * Returns this answer if the request succeeded.
    *

@@ -1,5 +1,6 @@
 package io.raftkv.client.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.client.Entry;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.RaftKvException;
@@ -93,11 +94,16 @@ final class GrpcChanges implements ChangeFeed {
   private static boolean passOn(WatchSignal signal, WatchStream.Reader reader) {
     switch (signal) {
       case WatchSignal.Initial initial -> {
+        JsonNode position = JsonText.MAPPER.valueToTree(Map.of("revision", initial.revision()));
+        if (initial.first() && !reader.take("open", position)) {
+          return false;
+        }
         for (Entry entry : initial.entries()) {
           if (!passOn(reader, entryFields(WatchEvent.Type.PUT, entry))) {
             return false;
           }
         }
+        return !initial.last() || reader.take("progress", position);
       }
       case WatchSignal.Changes changes -> {
         for (WatchEvent event : changes.events()) {

@@ -1,7 +1,9 @@
 package io.raftkv.client.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -22,12 +24,18 @@ import picocli.CommandLine.Parameters;
       "With --exec, a command runs for each change, one after the other. It gets the"
           + " value as its standard input, or the whole change with --json. The variables"
           + " KVCLI_WATCH_KEY, KVCLI_WATCH_OPERATION, KVCLI_WATCH_VERSION and"
-          + " KVCLI_WATCH_REVISION describe the change."
+          + " KVCLI_WATCH_REVISION describe the change.",
+      "With --to-file, a file follows the value of KEY, beginning with the current value."
+          + " The command of --exec then runs after each change of the file."
     })
 final class WatchCommand implements Runnable {
+  private static final long RESTART_MILLIS = 200;
+
   private final KvCli cli;
   private long taken;
   private @Nullable ChangeCommand command;
+  private boolean hasCurrentKeys;
+  private boolean hasSeenKey;
 
   @Parameters(
       arity = "0..1",
@@ -70,6 +78,22 @@ final class WatchCommand implements Runnable {
       description = "end the watch when the command fails; default: report it and go on")
   private boolean stopOnError;
 
+  @Option(
+      names = "--to-file",
+      paramLabel = "FILE",
+      description = "keep the value of KEY in this file, which is replaced atomically")
+  private @Nullable Path toFile;
+
+  @Option(
+      names = "--mode",
+      description = "mode of the file, such as 644; default: its old mode, or 600 if it is new")
+  private @Nullable String mode;
+
+  @Option(
+      names = "--remove-on-delete",
+      description = "remove the file while the key does not exist; default: keep the last value")
+  private boolean removesFile;
+
   WatchCommand(KvCli cli) {
     this.cli = cli;
   }
@@ -88,15 +112,94 @@ final class WatchCommand implements Runnable {
     if (stopOnError && exec == null) {
       throw new CliFault(CliFault.USAGE, "--stop-on-error needs --exec after it");
     }
+    MirroredFile file = file();
     command = exec == null ? null : new ChangeCommand(exec, cli.json(), cli.environment());
     taken = 0;
     try (ChangeFeed changes = cli.changes();
         Interruption _ = Interruption.ofThisThread()) {
       String begin = key == null ? prefix : key;
-      changes.read(new ChangeFeed.Wanted(begin, operations, startRevision, initial), this::take);
+      if (file == null) {
+        changes.read(new ChangeFeed.Wanted(begin, operations, startRevision, initial), this::take);
+      } else {
+        mirror(changes, new ChangeFeed.Wanted(begin, "", 0, true), file);
+      }
     } catch (InterruptedException ended) {
       cli.out().flush(); // Ctrl-C is the usual end of a watch
     }
+  }
+
+  /** Returns the file of {@code --to-file}, or null without that option. */
+  private @Nullable MirroredFile file() {
+    if (toFile == null) {
+      if (mode != null || removesFile) {
+        throw new CliFault(CliFault.USAGE, "--mode and --remove-on-delete need --to-file");
+      }
+      return null;
+    }
+    if (key == null || key.isEmpty() || startRevision > 0 || !operations.isEmpty()) {
+      throw new CliFault(
+          CliFault.USAGE, "--to-file needs a KEY, and takes no --start-revision or --operations");
+    }
+    return new MirroredFile(toFile, mode);
+  }
+
+  private void mirror(ChangeFeed changes, ChangeFeed.Wanted wanted, MirroredFile file)
+      throws InterruptedException {
+    while (true) {
+      hasCurrentKeys = false;
+      try {
+        changes.read(wanted, (type, data) -> mirror(file, type, data));
+        return;
+      } catch (CompactedFault behind) { // the file needs only the current value
+        cli.hint("The server no longer has all changes; reading the key again");
+        RetriedCalls.pause(RESTART_MILLIS);
+      }
+    }
+  }
+
+  /** Takes an event. The current keys come between the events open and progress. */
+  private boolean mirror(MirroredFile file, String type, JsonNode data) {
+    if (type.equals("watch") && data.path("key").asText().equals(key)) {
+      hasSeenKey = true;
+      taken++;
+      return update(file, data) && (count == null || taken < count);
+    }
+    if (type.equals("open") && !hasCurrentKeys) {
+      hasSeenKey = false;
+    } else if (type.equals("progress") && !hasCurrentKeys) {
+      hasCurrentKeys = true;
+      if (!hasSeenKey) {
+        ObjectNode absence = JsonText.MAPPER.createObjectNode().put("key", key);
+        absence.put("operation", "delete").put("version", 0).set("revision", data.path("revision"));
+        return update(file, absence);
+      }
+    }
+    return true;
+  }
+
+  /** Applies a change to the file. Returns false if the user has ended the watch. */
+  private boolean update(MirroredFile file, JsonNode change) {
+    byte[] value = value(change);
+    if (value == null && !removesFile) {
+      String shown = ShortText.printable(change.path("key").asText());
+      cli.hint("The key " + shown + " does not exist; " + file.path() + " stays as it is");
+      return true;
+    }
+    if (!(value == null ? file.remove() : file.write(value))) {
+      return true;
+    }
+    JsonNode revision = change.path("revision");
+    if (cli.json()) {
+      String action = value == null ? "removed" : "written";
+      cli.print(
+          KeyCommands.fields(
+              "file", file.path().toString(), "action", action, "key", key, "revision", revision));
+    } else {
+      String done = value == null ? "Removed " : "Wrote " + value.length + " bytes to ";
+      cli.out().println(done + file.path() + " at revision " + revision);
+    }
+    cli.out().flush();
+    return command == null || run(command, change);
   }
 
   private boolean take(String type, JsonNode data) {

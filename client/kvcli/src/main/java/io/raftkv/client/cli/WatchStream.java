@@ -180,7 +180,9 @@ final class WatchStream {
     if (status == 410) {
       failIfFinal(body);
     }
-    if (hasBegun && status == 429) {
+    // A refusal without a code is from a proxy, which may answer 404 while its server restarts.
+    boolean isFromProxy = !body.has("code") && status != 401 && status != 403;
+    if (hasBegun && (status == 429 || isFromProxy)) {
       return;
     }
     String message = body.path("error").asText();

@@ -42,12 +42,7 @@ final class WholeFile {
    * @throws CliFault if the file cannot be written; no part of it remains then
    */
   <T> T write(Content<T> content) {
-    if (Files.isDirectory(file) || file.getFileName() == null) {
-      throw new CliFault(CliFault.USAGE, file + " is a folder; name a file in it");
-    }
-    if (isSpecial()) {
-      throw new CliFault(CliFault.USAGE, file + " is a pipe or a device; name a regular file");
-    }
+    requireRegular(file);
     refuseExisting();
     Path part = file.resolveSibling(file.getFileName() + ".part");
     try (FileChannel out =
@@ -84,8 +79,18 @@ final class WholeFile {
     }
   }
 
+  /** Refuses a folder, a pipe and a device. The file need not exist. */
+  static void requireRegular(Path file) {
+    if (Files.isDirectory(file) || file.getFileName() == null) {
+      throw new CliFault(CliFault.USAGE, file + " is a folder; name a file in it");
+    }
+    if (isSpecial(file)) {
+      throw new CliFault(CliFault.USAGE, file + " is a pipe or a device; name a regular file");
+    }
+  }
+
   /** Returns whether the new file would replace a pipe or device, whose reader gets nothing. */
-  private boolean isSpecial() {
+  private static boolean isSpecial(Path file) {
     // /dev/stdout is a link to a regular file if the output is redirected to one.
     return (Files.exists(file) && !Files.isRegularFile(file))
         || (Files.isSymbolicLink(file) && file.toAbsolutePath().startsWith("/dev"));
@@ -110,6 +115,11 @@ final class WholeFile {
       refuseExisting(); // another process has just created it
       throw e;
     }
+    syncFolderOf(file);
+  }
+
+  /** Syncs the folder of a file, so that a change of the file's name is on disk. */
+  static void syncFolderOf(Path file) {
     Path folder = file.toAbsolutePath().getParent();
     if (folder != null) {
       try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {

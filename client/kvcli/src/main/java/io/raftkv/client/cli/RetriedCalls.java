@@ -1,0 +1,81 @@
+package io.raftkv.client.cli;
+
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of a command that outlasts an outage of its servers. The caller repeats a request
+ * until it has an answer. Each outage is reported once. Not thread-safe.
+ */
+final class RetriedCalls implements AutoCloseable {
+  private static final long PAUSE_FIRST_MILLIS = 100;
+  private static final long PAUSE_MAX_MILLIS = 1_000;
+
+  private final KvCli cli;
+  private ServerCalls server;
+  private @Nullable CliFault outage;
+  private long pauseMillis = PAUSE_FIRST_MILLIS;
+
+  RetriedCalls(KvCli cli) {
+    this.cli = cli;
+    this.server = cli.connect();
+  }
+
+  /** Returns the longest time to wait for an answer. */
+  Duration timeout() {
+    return server.timeout();
+  }
+
+  /** Sends a request, after a pause if the last one failed. Returns null if no server serves it. */
+  @Nullable Answer attempt(String method, String target, byte[] body) {
+    try {
+      if (outage != null) {
+        backOff(outage);
+      }
+      Answer answer = server.call(method, target, body);
+      if (answer.isTemporaryFailure()) {
+        answer.orFail();
+      }
+      outage = null;
+      pauseMillis = PAUSE_FIRST_MILLIS;
+      return answer;
+    } catch (CliFault fault) {
+      outage = fault;
+      return null;
+    }
+  }
+
+  private void backOff(CliFault fault) {
+    if (pauseMillis == PAUSE_FIRST_MILLIS) {
+      cli.hint("Trying again: " + fault.text());
+    }
+    pause(pauseMillis);
+    pauseMillis = Math.min(2 * pauseMillis, PAUSE_MAX_MILLIS);
+    ServerCalls old = server;
+    server = cli.connect(); // reads the TLS files again, which may have been replaced
+    old.close();
+  }
+
+  /** Waits for this time, or until the thread is interrupted. The interrupt stays set. */
+  static void pause(long millis) {
+    try {
+      var _ = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Throws the reason if no server has served the last request. */
+  void failIfUnserved() {
+    if (outage != null) {
+      throw outage;
+    }
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}
