@@ -5,61 +5,78 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A contender for a lock or an election, with a lease of its own. It waits in many short requests,
- * each of which can go to another server. Its place in the queue is kept meanwhile.
+ * each of which can go to another server. Its place in the queue is kept meanwhile. After a loss it
+ * takes a new lease, and joins the queue at its end. For one thread.
  */
 final class Contention implements AutoCloseable {
   private static final byte[] NOTHING = {};
-  private static final int CONFLICT = 409;
   private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
   private static final long PAUSE_MILLIS = 200;
 
   private final KvCli cli;
   private final String name;
-  private final LeaseKeeper lease;
-  private final CompletableFuture<Lost> lost = new CompletableFuture<>();
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final String ttl;
+  private LeaseKeeper lease;
+  private CompletableFuture<Lost> lost;
+  private boolean isLeftToExpire;
+  private volatile boolean isClosed;
 
-  /** The loss of the lock of a contender. */
-  record Lost(Contention contention, String why) {}
+  /** The loss of a lock, or of a place in its queue. */
+  record Lost(String why) {}
 
   /** A lock that this contender holds. */
   record Holding(String key, long token, long revision) {}
 
-  private Contention(KvCli cli, String name, LeaseKeeper lease) {
+  private Contention(KvCli cli, String name, String ttl, LeaseKeeper lease) {
     this.cli = cli;
     this.name = name;
+    this.ttl = ttl;
     this.lease = lease;
-    var _ = lease.lost().thenAccept(why -> lost.complete(new Lost(this, why)));
+    this.lost = lease.lost().thenApply(Lost::new);
   }
 
+  /**
+   * Takes the first lease.
+   *
+   * @throws CliFault if no server grants it, so that a wrong address is noticed at once
+   */
   static Contention begin(KvCli cli, String name, String ttl) {
-    return new Contention(cli, name, LeaseKeeper.grant(cli, ttl));
+    return new Contention(cli, name, ttl, LeaseKeeper.grant(cli, ttl));
   }
 
   static String path(String name) {
     return "/locks/" + ServerCalls.escaped(name);
   }
 
-  String leaseId() {
-    return lease.id();
+  /** Returns the current lease. */
+  LeaseKeeper lease() {
+    return lease;
   }
 
-  /** Returns a future that completes when the lock is lost, or the wait is in vain. */
+  /** Returns a future that completes when the lock of the last {@link #acquire} is lost. */
   CompletableFuture<Lost> lost() {
     return lost;
   }
 
+  /** Gives the lock up if its lease may end within this time. Returns whether the lock is lost. */
+  boolean giveUpWithin(Duration notice) {
+    if (lease.left().compareTo(notice) <= 0) {
+      lost.complete(new Lost("the lease could not be renewed in time"));
+    }
+    return lost.isDone();
+  }
+
   /**
-   * Waits for the lock.
+   * Waits for the lock, also through outages and losses of the lease. All work under an earlier
+   * lock must have ended, because its lease is revoked.
    *
    * @param patience null to wait without a limit
-   * @return the lock, or null if it is not free in time, a signal has come, or the lease is lost
+   * @return the lock, or null if it is not free in time, or a signal has come
+   * @throws CliFault if a server refuses for good, or if the time ends during an outage
    */
   @Nullable Holding acquire(String value, @Nullable Duration patience, StopSignals signals) {
     return signals.interrupting(() -> acquireUntil(value, patience, signals));
@@ -68,21 +85,43 @@ final class Contention implements AutoCloseable {
   private @Nullable Holding acquireUntil(
       String value, @Nullable Duration patience, StopSignals signals) {
     long began = System.nanoTime();
-    try (ServerCalls server = cli.connect()) {
-      while (signals.arrived() == null && !lost.isDone()) {
+    try (RetriedCalls server = new RetriedCalls(cli)) {
+      while (signals.arrived() == null) {
         Duration left =
             patience == null ? REQUEST_MAX : patience.minusNanos(System.nanoTime() - began);
-        Duration slice = shortest(left, server.timeout().dividedBy(2));
-        Holding holding = ask(server, value, slice.isNegative() ? Duration.ZERO : slice);
-        if (holding != null) {
-          return holding;
+        if (!lost.isDone() || replaceLease(server)) {
+          Duration slice = shortest(left, server.timeout().dividedBy(2));
+          Holding holding = ask(server, value, slice.isNegative() ? Duration.ZERO : slice);
+          if (holding != null && !lost.isDone()) {
+            return holding;
+          }
         }
-        if (!left.isPositive()) {
+        if (!left.isPositive() && signals.arrived() == null) {
+          server.failIfUnserved();
           return null;
         }
       }
     }
     return null;
+  }
+
+  /** Tries once to take a new lease in place of the lost one. Returns whether that succeeded. */
+  private boolean replaceLease(RetriedCalls server) {
+    lease.stop();
+    RetriedCalls.pause(PAUSE_MILLIS); // limits the load if every lease is lost at once
+    // A restart gives the old lease its full time again, and its key would hold up the queue.
+    if (server.attempt("DELETE", LeaseKeeper.path(lease.id()), NOTHING) == null) {
+      return false;
+    }
+    long sentAt = System.nanoTime();
+    Answer granted = server.attempt("POST", "/leases", LeaseKeeper.request(ttl));
+    if (granted == null) {
+      return false;
+    }
+    cli.hint("Waiting for " + name + " with a new lease, because " + lost.join().why());
+    lease = LeaseKeeper.start(cli, granted, sentAt);
+    lost = lease.lost().thenApply(Lost::new);
+    return true;
   }
 
   private static Duration shortest(Duration left, Duration timeout) {
@@ -91,71 +130,79 @@ final class Contention implements AutoCloseable {
   }
 
   /** Sends one request. Returns null if the lock was not free, or if no server could tell. */
-  private @Nullable Holding ask(ServerCalls server, String value, Duration wait) {
+  private @Nullable Holding ask(RetriedCalls server, String value, Duration wait) {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("lease", lease.id());
     body.put("wait", wait.toMillis() + "ms");
     body.put("keep_place", true);
     body.put("value", value);
-    Answer answer;
-    try {
-      answer = server.call("POST", path(name), JsonText.of(body));
-    } catch (CliFault unavailable) {
-      if (unavailable.exitCode() != CliFault.UNREACHABLE) {
-        throw unavailable;
-      }
-      pause();
-      return null; // the lease tells when it is too late
-    }
-    if (answer.isForAnotherServer()) {
-      pause();
+    Answer answer = server.attempt("POST", path(name), JsonText.of(body));
+    if (answer == null) {
       return null;
     }
     JsonNode json = answer.json();
-    if (answer.status() == CONFLICT && json.path("code").asText().equals("lock_taken")) {
-      return null;
+    switch (json.path("code").asText()) {
+      case "lock_taken" -> {}
+      case "lock_lost" -> lost.complete(new Lost("its place in the queue was lost"));
+      case "lease_not_found" -> lost.complete(new Lost("the lease has ended"));
+      default -> {
+        answer.orFail();
+        return new Holding(
+            json.path("key").asText(), json.path("token").asLong(), json.path("revision").asLong());
+      }
     }
-    answer.orFail();
-    return new Holding(
-        json.path("key").asText(), json.path("token").asLong(), json.path("revision").asLong());
-  }
-
-  private void pause() {
-    try {
-      var _ = closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    return null;
   }
 
   /** Begins to check that nobody takes the lock away, as an operator can do. */
   void guard(Holding holding) {
-    var _ = Thread.ofPlatform().name("lock").daemon().start(() -> follow(holding));
+    CompletableFuture<Lost> loss = lost;
+    var _ = Thread.ofPlatform().name("lock").daemon().start(() -> follow(holding, loss));
   }
 
-  private void follow(Holding holding) {
+  private void follow(Holding holding, CompletableFuture<Lost> loss) {
     long seen = holding.revision();
     try (ServerCalls server = cli.connect()) {
       long wait = shortest(REQUEST_MAX, server.timeout().dividedBy(2)).toMillis();
-      while (closed.getCount() > 0 && !lost.isDone()) {
+      while (!isClosed && !loss.isDone()) {
         try {
           String target = path(name) + "?seen=" + seen + "&wait=" + wait + "ms";
           JsonNode holder = server.call("GET", target, NOTHING).orFail().json().path("holder");
-          if (closed.getCount() > 0 && holder.path("token").asLong() != holding.token()) {
-            lost.complete(new Lost(this, "its key was deleted"));
+          if (!isClosed && holder.path("token").asLong() != holding.token()) {
+            loss.complete(new Lost("its key was deleted"));
           }
           seen = holder.path("revision").asLong();
         } catch (CliFault unavailable) {
-          pause(); // the lease tells when it is too late
+          RetriedCalls.pause(PAUSE_MILLIS); // the lease tells when it is too late
         }
       }
+    }
+  }
+
+  /**
+   * Leaves the lock to the server, which releases it after this time. The time to live of the lease
+   * must be at least as long.
+   */
+  void releaseAfter(Holding holding, Duration time) {
+    isLeftToExpire = true;
+    String expiry =
+        "/keys/" + ServerCalls.escaped(holding.key()) + "/ttl?ttl=" + (time.toMillis() + 1) + "ms";
+    try (ServerCalls server = cli.connect()) {
+      server.call("POST", LeaseKeeper.path(lease.id()) + "/renew", NOTHING).orFail();
+      server.call("PUT", expiry, NOTHING).orFail();
+    } catch (CliFault fault) {
+      cli.hint("The lock " + name + " ends with its lease: " + fault.text());
     }
   }
 
   /** Gives back the lock, or stops waiting for it. */
   @Override
   public void close() {
-    closed.countDown();
-    lease.close();
+    isClosed = true;
+    if (isLeftToExpire) {
+      lease.stop();
+    } else {
+      lease.close();
+    }
   }
 }

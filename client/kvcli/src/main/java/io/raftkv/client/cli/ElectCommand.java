@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "elect",
     description = {
-      "Takes part in an election, until it is interrupted. After a lost leadership it stands again.",
+      "Takes part in an election, until it is interrupted. After the loss of its lease or of"
+          + " its servers it stands again.",
       "With a COMMAND, runs it while leading, and ends with it."
     })
 final class ElectCommand implements Callable<Integer> {
@@ -68,46 +69,48 @@ final class ElectCommand implements Callable<Integer> {
       throw new CliFault(CliFault.USAGE, "--observe takes no COMMAND");
     }
     GuardedProcess process =
-        new GuardedProcess(cli, LockCommand.duration("--grace", grace), leavesRunning);
+        new GuardedProcess(cli, LockCommand.duration("--grace", grace), leavesRunning, true);
     try (StopSignals signals = StopSignals.catching()) {
       if (observe) {
         return signals.interrupting(() -> observe(signals));
       }
-      while (true) {
-        Integer exitCode = stand(process, signals);
-        if (exitCode != null) {
-          return exitCode;
+      try (Contention contention = Contention.begin(cli, name, ttl)) {
+        while (true) {
+          Integer exitCode = stand(contention, process, signals);
+          if (exitCode != null) {
+            return exitCode;
+          }
         }
       }
     }
   }
 
-  /** Stands once. Returns null if the leadership was lost, so that it is worth another try. */
-  private @Nullable Integer stand(GuardedProcess process, StopSignals signals) {
-    try (Contention contention = Contention.begin(cli, name, ttl)) {
-      Contention.Holding holding = contention.acquire(value, null, signals);
-      StopSignals.Signal early = signals.arrived();
-      if (early != null) {
-        return early.exitCode();
-      }
-      if (holding == null) {
-        return null;
-      }
-      print("leading", holding.token());
-      if (!command.isEmpty()) {
-        GuardedProcess.Ended ended = process.run(command, name, contention, holding, signals);
-        print("stopped", holding.token());
-        return ended.isLockLost() ? null : ended.exitCode();
-      }
-      contention.guard(holding);
-      var _ = contention.lost().thenAccept(signals::add);
-      Object event;
-      do {
-        event = signals.take();
-      } while (event instanceof Contention.Lost lost && !lost.contention().equals(contention));
-      print("stopped", holding.token());
-      return event instanceof StopSignals.Signal signal ? signal.exitCode() : null;
+  /** Stands once. Returns the exit code, or null to stand again. No command runs then. */
+  private @Nullable Integer stand(
+      Contention contention, GuardedProcess process, StopSignals signals) {
+    Contention.Holding holding = contention.acquire(value, null, signals);
+    StopSignals.Signal early = signals.arrived();
+    if (early != null) {
+      return early.exitCode();
     }
+    Duration notice = command.isEmpty() ? Duration.ZERO : process.notice(contention.lease());
+    if (holding == null || contention.giveUpWithin(notice)) {
+      return null;
+    }
+    print("leading", holding.token());
+    if (!command.isEmpty()) {
+      GuardedProcess.Ended ended = process.run(command, name, contention, holding, signals);
+      print("stopped", holding.token());
+      return ended.isLockLost() ? null : ended.exitCode();
+    }
+    contention.guard(holding);
+    var _ = contention.lost().thenAccept(signals::add);
+    while (signals.arrived() == null && !contention.giveUpWithin(notice)) {
+      var _ = signals.poll(contention.lease().left().plusMillis(1));
+    }
+    print("stopped", holding.token());
+    StopSignals.Signal signal = signals.arrived();
+    return signal == null ? null : signal.exitCode();
   }
 
   private void print(String state, long token) {
@@ -121,26 +124,24 @@ final class ElectCommand implements Callable<Integer> {
 
   private int observe(StopSignals signals) {
     long seen = -1;
-    try (ServerCalls server = cli.connect()) {
+    try (RetriedCalls server = new RetriedCalls(cli)) {
       Duration wait = server.timeout().dividedBy(2);
       while (true) {
-        String target = Contention.path(name);
         String query = seen < 0 ? "" : "?seen=" + seen + "&wait=" + wait.toMillis() + "ms";
-        Answer answer;
-        try {
-          answer = server.call("GET", target + query, NOTHING);
-        } catch (CliFault fault) {
-          StopSignals.Signal signal = signals.arrived();
-          if (signal == null) {
-            throw fault;
-          }
+        Answer answer = server.attempt("GET", Contention.path(name) + query, NOTHING);
+        StopSignals.Signal signal = signals.arrived();
+        if (signal != null) {
           return signal.exitCode();
         }
-        JsonNode holder = answer.orFail().json().path("holder");
-        long revision = holder.path("revision").asLong();
-        if (revision != seen) {
-          seen = revision;
-          printLeader(holder);
+        if (answer != null) {
+          JsonNode holder = answer.orFail().json().path("holder");
+          long revision = holder.path("revision").asLong();
+          if (revision != seen) {
+            seen = revision;
+            printLeader(holder);
+          }
+        } else if (seen < 0) {
+          server.failIfUnserved(); // the address may be wrong
         }
       }
     }

@@ -2,6 +2,7 @@ package io.raftkv.client.cli;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,9 +13,13 @@ final class GuardedProcess {
   private static final Duration LONG_POLL = Duration.ofMillis(500);
   private static final int POLLS_BEFORE_HINT = 20;
 
+  /** The time before the end of a lease at which processes are killed. It covers a short poll. */
+  private static final Duration KILL_NOTICE = Duration.ofMillis(150);
+
   private final KvCli cli;
   private final Duration grace;
   private final boolean leavesRunning;
+  private final boolean endsBeforeLease;
 
   /**
    * Creates a runner.
@@ -22,11 +27,19 @@ final class GuardedProcess {
    * @param grace the time until processes are killed: from the loss of the lock, or from the end of
    *     a command that was asked to end
    * @param leavesRunning whether processes may run on after a command that has ended by itself
+   * @param endsBeforeLease whether all processes end before a lease that cannot be renewed, and so
+   *     before the next holder begins. That can shorten the grace
    */
-  GuardedProcess(KvCli cli, Duration grace, boolean leavesRunning) {
+  GuardedProcess(KvCli cli, Duration grace, boolean leavesRunning, boolean endsBeforeLease) {
     this.cli = cli;
     this.grace = grace;
     this.leavesRunning = leavesRunning;
+    this.endsBeforeLease = endsBeforeLease;
+  }
+
+  /** Returns how long before the end of the lease the processes are asked to end. */
+  Duration notice(LeaseKeeper lease) {
+    return Collections.min(List.of(grace.plus(KILL_NOTICE), lease.interval()));
   }
 
   /**
@@ -50,7 +63,7 @@ final class GuardedProcess {
     builder.environment().put("RAFTKV_LOCK_NAME", name);
     builder.environment().put("RAFTKV_LOCK_KEY", holding.key());
     builder.environment().put("RAFTKV_LOCK_TOKEN", Long.toString(holding.token()));
-    builder.environment().put("RAFTKV_LOCK_LEASE", contention.leaseId());
+    builder.environment().put("RAFTKV_LOCK_LEASE", contention.lease().id());
     cli.out().flush();
     try (ProcessTree tree = ProcessTree.start(builder)) {
       contention.guard(holding);
@@ -88,7 +101,7 @@ final class GuardedProcess {
         }
         if (isTerminated) {
           // While the lock is held, the command may clean up for as long as it needs.
-          if ((isLockLost || hasExited) && isGraceOver()) {
+          if (((isLockLost || hasExited) && isGraceOver()) || isLeaseOver()) {
             tree.kill();
           }
         } else if (hasExited && leavesRunning) {
@@ -99,9 +112,18 @@ final class GuardedProcess {
                   .formatted(name, tree.ids()));
         }
         boolean endsSoon = isTerminated || (hasExited && pollsAfterExit < POLLS_BEFORE_HINT);
-        handle(signals.poll(endsSoon ? SHORT_POLL : LONG_POLL));
+        Duration poll = endsSoon ? SHORT_POLL : LONG_POLL;
+        if (endsBeforeLease && !contention.giveUpWithin(notice(contention.lease()))) {
+          Duration untilNotice = contention.lease().left().minus(notice(contention.lease()));
+          poll = Collections.min(List.of(poll, untilNotice.plusMillis(1)));
+        }
+        handle(signals.poll(poll));
       }
       return new Ended(tree.command().exitValue(), isLockLost);
+    }
+
+    private boolean isLeaseOver() {
+      return endsBeforeLease && isLockLost && contention.lease().left().compareTo(KILL_NOTICE) <= 0;
     }
 
     /** Returns whether the grace has passed since the first call. */
@@ -113,8 +135,7 @@ final class GuardedProcess {
     }
 
     private void handle(@Nullable Object event) {
-      if (event instanceof Contention.Lost(Contention loser, String why)
-          && loser.equals(contention)) {
+      if (event instanceof Contention.Lost(String why)) {
         cli.hint("The lock " + name + " is lost: " + why + "; its command is ended");
         isLockLost = true;
         terminate();

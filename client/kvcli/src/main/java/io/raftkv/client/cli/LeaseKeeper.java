@@ -39,25 +39,35 @@ final class LeaseKeeper implements AutoCloseable {
 
   /** Grants a lease and begins to renew it. */
   static LeaseKeeper grant(KvCli cli, String ttl) {
-    long sentAt = System.nanoTime();
-    try (ServerCalls server = cli.connect()) {
-      byte[] body = JsonText.of(KeyCommands.fields("ttl", ttl));
-      JsonNode lease = server.call("POST", "/leases", body).orFail().json();
-      LeaseKeeper keeper = new LeaseKeeper(cli, lease, sentAt);
-      keeper.renewals.start();
-      return keeper;
-    }
+    return start(cli, "/leases", request(ttl));
   }
 
   /** Renews an existing lease. */
   static LeaseKeeper keep(KvCli cli, String id) {
-    long sentAt = System.nanoTime();
+    return start(cli, path(id) + "/renew", NOTHING);
+  }
+
+  /** Returns the body of the request that grants a lease. */
+  static byte[] request(String ttl) {
+    return JsonText.of(KeyCommands.fields("ttl", ttl));
+  }
+
+  private static LeaseKeeper start(KvCli cli, String target, byte[] body) {
     try (ServerCalls server = cli.connect()) {
-      JsonNode lease = server.call("POST", path(id) + "/renew", NOTHING).orFail().json();
-      LeaseKeeper keeper = new LeaseKeeper(cli, lease, sentAt);
-      keeper.renewals.start();
-      return keeper;
+      long sentAt = System.nanoTime();
+      return start(cli, server.call("POST", target, body), sentAt);
     }
+  }
+
+  /**
+   * Begins to renew the lease in an answer.
+   *
+   * @param sentAt the {@link System#nanoTime} before the request was sent
+   */
+  static LeaseKeeper start(KvCli cli, Answer answer, long sentAt) {
+    LeaseKeeper keeper = new LeaseKeeper(cli, answer.orFail().json(), sentAt);
+    keeper.renewals.start();
+    return keeper;
   }
 
   static String path(String id) {
@@ -68,6 +78,16 @@ final class LeaseKeeper implements AutoCloseable {
     return id;
   }
 
+  /** Returns the time for which the lease is sure to last, unless somebody revokes it. */
+  Duration left() {
+    return Duration.ofNanos(endsAt - System.nanoTime());
+  }
+
+  /** Returns the time between two renewals. */
+  Duration interval() {
+    return Duration.ofMillis(interval);
+  }
+
   /** Returns a future that completes with the reason when the lease is lost. */
   CompletableFuture<String> lost() {
     return lost;
@@ -76,16 +96,21 @@ final class LeaseKeeper implements AutoCloseable {
   private void renewUntilClosed() {
     Duration limit = Duration.ofMillis(Math.max(interval, PAUSE.toMillis()));
     try (ServerCalls server = cli.connect(limit)) {
-      long pause = interval;
+      long pause = millisUntilRenewal();
       while (closed.getCount() > 0 && !lost.isDone()) {
         long left = Math.max(1, (endsAt - System.nanoTime()) / 1_000_000);
         if (!closed.await(Math.min(pause, left), TimeUnit.MILLISECONDS)) {
-          pause = renew(server) ? interval : PAUSE.toMillis();
+          pause = renew(server) ? millisUntilRenewal() : PAUSE.toMillis();
         }
       }
     } catch (InterruptedException closing) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  /** Counts from the last request, so that a slow answer leaves no less time for the next one. */
+  private long millisUntilRenewal() {
+    return Math.clamp(left().toMillis() - (RENEWALS_PER_LIFE - 1) * interval, 0, interval);
   }
 
   /** Renews the lease once. Returns whether that succeeded. */

@@ -38,6 +38,14 @@ final class LockCommand implements Callable<Integer> {
   private @Nullable String wait;
 
   @Option(
+      names = "--hold-at-least",
+      paramLabel = "DURATION",
+      description =
+          "keep the lock for this time from the start of the command, even if the command and"
+              + " kvcli end earlier; default ${DEFAULT-VALUE}")
+  private String shortestHold = "0s";
+
+  @Option(
       names = "--grace",
       description =
           "time that the command has to end itself if the lock is lost; default ${DEFAULT-VALUE}")
@@ -59,22 +67,27 @@ final class LockCommand implements Callable<Integer> {
   public Integer call() {
     TimeToLive.check("--ttl", ttl, false);
     Duration patience = wait == null ? null : duration("--wait", wait);
-    GuardedProcess process = new GuardedProcess(cli, duration("--grace", grace), leavesRunning);
+    GuardedProcess process =
+        new GuardedProcess(cli, duration("--grace", grace), leavesRunning, false);
+    Duration hold = duration("--hold-at-least", shortestHold);
+    // The lease covers the shortest hold, so that the hold survives the end of kvcli.
+    String leaseTtl = hold.compareTo(duration("--ttl", ttl)) > 0 ? shortestHold : ttl;
     try (StopSignals signals = StopSignals.catching();
-        Contention contention = Contention.begin(cli, name, ttl)) {
+        Contention contention = Contention.begin(cli, name, leaseTtl)) {
       Contention.Holding holding = contention.acquire(value, patience, signals);
       StopSignals.Signal signal = signals.arrived();
       if (signal != null) {
         return signal.exitCode();
       }
       if (holding == null) {
-        throw new CliFault(
-            CliFault.REFUSED,
-            contention.lost().isDone()
-                ? "the wait for the lock was lost: " + contention.lost().join().why()
-                : "the lock " + name + " was not free within " + wait);
+        throw new CliFault(CliFault.REFUSED, "the lock " + name + " was not free within " + wait);
       }
+      long began = System.nanoTime();
       GuardedProcess.Ended ended = process.run(command, name, contention, holding, signals);
+      Duration rest = hold.minusNanos(System.nanoTime() - began);
+      if (rest.isPositive() && !ended.isLockLost()) {
+        contention.releaseAfter(holding, rest);
+      }
       return ended.isLockLost() ? CliFault.REFUSED : ended.exitCode();
     }
   }

@@ -41,11 +41,13 @@ final class Subcommands {
           new Entry("txn", TxnCommand::new),
           new Entry("watch", WatchCommand::new),
           new Entry("lock", LockCommand::new),
+          new Entry("locks", LocksCommand::new),
           new Entry("elect", ElectCommand::new),
           new Entry("lease", LeaseCommands::group),
           new Entry("cluster", ClusterCommands::group),
           new Entry("shard", ShardCommands::group),
           new Entry("user", UserCommands::group),
+          new Entry("role", RoleCommands::group),
           new Entry("apikey", ApiKeyCommands::group));
 
   private Subcommands() {}

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
  * password.
  */
 final class UserCommands {
-  private static final String USERS = "/auth/users";
+  static final String USERS = "/auth/users";
   private static final String NAME = "name of the user";
   private static final String ROOT =
       "give the user a store of its own below PREFIX, which its keys do not show";
@@ -36,6 +36,8 @@ final class UserCommands {
         .addSubcommand(new Delete(cli))
         .addSubcommand(new SetRole(cli))
         .addSubcommand(new SetScopes(cli))
+        .addSubcommand(new NamedRoleChange.Grant(cli))
+        .addSubcommand(new NamedRoleChange.Revoke(cli))
         .addSubcommand(new SetPassword(cli))
         .addSubcommand(new Disable(cli))
         .addSubcommand(new Enable(cli));
@@ -67,7 +69,7 @@ final class UserCommands {
   }
 
   /** Returns the URL path of the user with this name. */
-  private static String userPath(ServerCalls server, String name) {
+  static String userPath(ServerCalls server, String name) {
     for (JsonNode user : server.call("GET", USERS, NOTHING).orFail().json()) {
       if (user.path("username").asText().equals(name)) {
         return USERS + "/" + ServerCalls.escaped(user.path("id").asText());
@@ -77,7 +79,7 @@ final class UserCommands {
         CliFault.REFUSED, "there is no user named " + name + "; see kvcli user list");
   }
 
-  private static void printDone(KvCli cli, String name, String text) {
+  static void printDone(KvCli cli, String name, String text) {
     if (cli.json()) {
       cli.print(KeyCommands.fields("username", name, "status", "success"));
     } else {

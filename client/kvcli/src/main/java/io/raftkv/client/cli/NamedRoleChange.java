@@ -1,0 +1,46 @@
+package io.raftkv.client.cli;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands {@code kvcli user grant} and {@code kvcli user revoke}. */
+abstract class NamedRoleChange implements Runnable {
+  private final KvCli cli;
+  private final String verb;
+  private final String result;
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "name of the user")
+  private String user = "";
+
+  @Parameters(index = "1", paramLabel = "ROLE", description = "named role; see kvcli role list")
+  private String role = "";
+
+  private NamedRoleChange(KvCli cli, String verb, String result) {
+    this.cli = cli;
+    this.verb = verb;
+    this.result = result;
+  }
+
+  @Override
+  public void run() {
+    try (ServerCalls server = cli.connect()) {
+      byte[] body = JsonText.of(KeyCommands.fields("role", role));
+      var _ = server.call("POST", UserCommands.userPath(server, user) + "/" + verb, body).orFail();
+    }
+    UserCommands.printDone(cli, user, "User '" + user + "' " + result + " the named role " + role);
+  }
+
+  @Command(name = "grant", description = "Gives a user a named role.")
+  static final class Grant extends NamedRoleChange {
+    Grant(KvCli cli) {
+      super(cli, "grant", "has");
+    }
+  }
+
+  @Command(name = "revoke", description = "Takes a named role from a user.")
+  static final class Revoke extends NamedRoleChange {
+    Revoke(KvCli cli) {
+      super(cli, "revoke", "no longer has");
+    }
+  }
+}
