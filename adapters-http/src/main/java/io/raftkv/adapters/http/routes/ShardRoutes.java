@@ -256,10 +256,16 @@ final class ShardRoutes {
                       json.writeStringField("message", message(request));
                     });
             case Shards.Reply.Moves moves -> call.json(200, json -> writeMoves(json, moves));
-            case Shards.Reply.Failed(var why) ->
-                call.fail(RequestFault.of(ClusterProblems.of(why)));
+            case Shards.Reply.Failed(var why) -> call.fail(fault(request, why));
           }
         });
+  }
+
+  private static RequestFault fault(Shards.Request request, Cluster.ChangeReply why) {
+    RequestFault fault = RequestFault.of(ClusterProblems.of(why));
+    return request instanceof Shards.MoveReplica && why instanceof Cluster.ChangeReply.NotMember
+        ? fault.adding("; add the node to the cluster first, then move the replica")
+        : fault;
   }
 
   private static String message(Shards.Request request) {

@@ -97,6 +97,15 @@ final class ShardRoutesTest extends HttpTestCase {
   }
 
   @Test
+  void aMoveToAnUnknownNodeSaysToAddIt() throws IOException {
+    server.shards.answer =
+        new Shards.Reply.Failed(new ChangeReply.NotMember("n4", List.of("n1", "n2", "n3")));
+    RawHttp.Response response = post(PATH + "/3/move", "{\"from\":\"n1\",\"to\":\"n4\"}");
+    assertError(404, "not_a_member", response);
+    assertTrue(response.text().contains("n3; add the node to the cluster first"), response.text());
+  }
+
+  @Test
   void passesEachChangeOn() throws IOException {
     KeyRange range = KeyRange.prefix(new byte[] {'a'});
     assertEquals(202, post(PATH + "/0/split", "").status());
