@@ -27,12 +27,13 @@ import org.jspecify.annotations.Nullable;
  * contenders, and then reads the queue of each name that it finds.
  */
 final class LockSearch {
-  private static final int SCAN_KEYS = 1_000;
+  private static final int SCAN_KEYS = 10_000;
 
   /** The most bytes of values in a scan. Values from a shard on other nodes are copied. */
   private static final long SCAN_BYTES = 1L << 20;
 
   private static final int SCANS_MAX = 250;
+  private static final int KEYS_MAX = 250_000;
   private static final int QUEUES_MAX = 1_000;
 
   /** The size of names and contenders at which a page is full. */
@@ -51,6 +52,7 @@ final class LockSearch {
   private final List<NamedQueue> found = new ArrayList<>();
   private @Nullable Key position;
   private int scans;
+  private int scannedKeys;
   private long bytes;
 
   LockSearch(KeyValueStore store, Locks locks, byte[] prefix, @Nullable Key after, int limit) {
@@ -66,11 +68,12 @@ final class LockSearch {
   CompletableFuture<LockReply<Listing>> scan() {
     KeyRange all = KeyRange.prefix(prefix);
     KeyRange rest = position == null ? all : all.from(position, false);
-    if (scans++ == SCANS_MAX) {
+    if (scans++ == SCANS_MAX || scannedKeys >= KEYS_MAX) {
       return end(position);
     }
+    int keys = Math.min(SCAN_KEYS, KEYS_MAX - scannedKeys);
     return store
-        .scan(new PageQuery(rest, false, SCAN_KEYS, SCAN_BYTES, ReadConsistency.LINEARIZABLE))
+        .scan(new PageQuery(rest, false, keys, SCAN_BYTES, ReadConsistency.LINEARIZABLE))
         .thenComposeAsync(
             reply ->
                 switch (reply) {
@@ -82,6 +85,7 @@ final class LockSearch {
   private CompletableFuture<LockReply<Listing>> visit(Iterator<KeyEntry> keys, boolean hasMore) {
     while (keys.hasNext()) {
       KeyEntry entry = keys.next();
+      scannedKeys++;
       Key name = QueueReader.nameOf(entry);
       boolean isNew = name != null && name.startsWith(prefix) && !names.contains(name);
       if (name != null && isNew && isFull()) {
