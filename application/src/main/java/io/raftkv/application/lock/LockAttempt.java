@@ -22,6 +22,7 @@ import io.raftkv.domain.command.Branches.Write;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Comparison.Relation;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -153,6 +154,9 @@ final class LockAttempt extends QueueWait<Acquired> {
         }
       }
       case OrderedTxnReply.Failed(WriteReply.Refused(Refusal why)) -> refuse(why, this::join);
+      case OrderedTxnReply.Failed(WriteReply.Applied applied)
+          when granted != null && applied.outcome() instanceof Outcome.LeaseNotFound ->
+          fail(new LockReply.Lost<>()); // the caller does not know this lease
       case OrderedTxnReply.Failed(WriteReply why) -> fail(new LockReply.Failed<>(why));
       case OrderedTxnReply.Invalid invalid -> throw new IllegalStateException(invalid.toString());
     }
