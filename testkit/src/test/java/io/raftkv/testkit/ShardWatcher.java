@@ -32,6 +32,7 @@ final class ShardWatcher {
 
   final KeyRange range;
   volatile WatchPermit permit = WatchPermit.FULL;
+  @Nullable ShardedWatches shared; // with other watchers, and so is its memory
   volatile @Nullable ResumeToken token;
   volatile long revision;
   volatile WatchSignal.@Nullable Ended ended;
@@ -60,7 +61,8 @@ final class ShardWatcher {
     Connection next = new Connection();
     connection = next;
     next.watch.complete(
-        new ShardedWatches(node, node.watching())
+        Objects.requireNonNullElseGet(
+                shared, () -> new ShardedWatches(node, node.watching(), 1 << 20))
             .open(
                 new WatchQuery(range, Set.of(), start, 0, initial, Duration.ofHours(1), after),
                 permit,

@@ -11,6 +11,7 @@ import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.shard.LeaseCopies;
+import io.raftkv.application.shard.ShardedWatches;
 import io.raftkv.application.visit.Neighbours;
 import io.raftkv.application.visit.Visit;
 import io.raftkv.application.visit.VisitReply;
@@ -39,6 +40,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -277,6 +279,23 @@ final class ShardWatchesTest extends ShardsTestCase {
     assertEquals(0, slow.changes.size());
     slow.setReady(true);
     assertEquals(all, slow.await(50));
+  }
+
+  @Test
+  void slowClientsFetchNoLargeChanges() throws Exception {
+    var _ = split();
+    ShardedWatches shared = new ShardedWatches(distant, distant.watching(), 1);
+    List<ShardWatcher> clients =
+        Stream.generate(() -> new ShardWatcher(KeyRange.ALL)).limit(20).toList();
+    for (ShardWatcher client : clients) {
+      client.shared = shared;
+      client.begin(distant).setReady(client.equals(clients.getFirst()));
+    }
+    write("m/1", "x".repeat(900_000));
+    List<String> all = clients.getFirst().await(1);
+    assertEquals(900_000, fetchedBytes.get());
+    clients.forEach(client -> client.setReady(true));
+    clients.forEach(client -> assertEquals(all, client.await(1)));
   }
 
   @Test

@@ -16,14 +16,19 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A feed from a replica of another node. It fetches notes only while the reader has room. */
-final class DistantFeed implements Feed {
+/**
+ * A feed from a replica of another node. It fetches notes only while the reader has room, and large
+ * ones only with memory from the {@link FetchBudget}.
+ */
+final class DistantFeed implements Feed, FetchBudget.Holder {
   private final long id = ThreadLocalRandom.current().nextLong();
   private final ShardedWatch whole;
   private final Function<WatchVisit, CompletableFuture<VisitReply>> host;
   private final Reader reader;
   private final List<Note.Piece> pieces = new ArrayList<>();
-  private boolean fetching;
+  private long backlogBytes; // of the notes that the host has announced
+  private boolean hasMemory;
+  private boolean fetching; // or waiting for memory
   private boolean ended;
 
   DistantFeed(
@@ -61,6 +66,7 @@ final class DistantFeed implements Feed {
       return;
     }
     switch (note) {
+      case Note.Backlog(long bytes) -> backlogBytes = bytes;
       case Note.Piece piece -> pieces.add(piece);
       case Note.Whole(long revision, long index, long term, long atMillis) -> {
         List<KeyChange> all = pieces.stream().map(Note.Piece::change).toList();
@@ -77,9 +83,41 @@ final class DistantFeed implements Feed {
 
   @Override
   public void ready() {
-    if (!ended && !fetching && reader.hasRoom()) {
-      fetch(new WatchVisit.Listen(id, whole.bytesPerGroup()));
+    if (ended || fetching || !reader.hasRoom()) {
+      return;
     }
+    if (hasMemory && !pieces.isEmpty()) {
+      fetch(new WatchVisit.Listen(id, whole.bytesPerGroup())); // the rest of the revision
+      return;
+    }
+    if ((hasMemory || backlogBytes > 0) && !whole.isReady()) {
+      return; // the watcher may still hold the last change, and needs no further one
+    }
+    hasMemory = false;
+    whole.fetches.release(this);
+    if (backlogBytes > 0) {
+      fetching = true;
+      whole.fetches.ask(this, backlogBytes + whole.bytesPerGroup());
+    } else {
+      fetch(new WatchVisit.Listen(id, WatchVisit.Listen.SMALL_BYTES));
+    }
+  }
+
+  @Override
+  public void granted() {
+    hasMemory = true;
+    backlogBytes = 0;
+    whole.execute(
+        () -> {
+          if (!ended) {
+            fetch(new WatchVisit.Listen(id, whole.bytesPerGroup()));
+          }
+        });
+  }
+
+  @Override
+  public void evicted() {
+    whole.execute(() -> whole.end(new WatchSignal.Refused(Refusal.OVERLOADED)));
   }
 
   @Override
@@ -98,6 +136,7 @@ final class DistantFeed implements Feed {
   public void cancel() {
     if (!ended) {
       ended = true;
+      whole.fetches.release(this);
       var _ = host.apply(new WatchVisit.Unwatch(id));
     }
   }

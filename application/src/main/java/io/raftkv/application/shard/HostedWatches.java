@@ -160,13 +160,30 @@ public final class HostedWatches {
         return;
       }
       listener = null;
+      boolean isBacklog = roomBytes == WatchVisit.Listen.SMALL_BYTES && waitingBytes > roomBytes;
+      waiting.complete(
+          new WatchReply.Notes(isBacklog ? List.of(new Note.Backlog(waitingBytes)) : takeNotes()));
+    }
+
+    /** Removes the notes that fit. Only a revision that is too large by itself is divided. */
+    private List<Note> takeNotes() {
+      int fitting = 0;
+      int whole = 0; // the notes up to the last end of a revision
+      long sum = 0;
+      for (Note note : notes) {
+        sum += bytes(note);
+        if (sum > roomBytes && fitting > 0 && !(note instanceof Note.Whole)) {
+          break;
+        }
+        fitting++;
+        whole = note instanceof Note.Piece ? whole : fitting;
+      }
       List<Note> sent = new ArrayList<>();
-      long rest = waitingBytes - roomBytes;
-      while (!notes.isEmpty() && (waitingBytes > rest || notes.peek() instanceof Note.Whole)) {
+      while (sent.size() < (whole > 0 ? whole : fitting)) {
         sent.add(notes.remove());
         waitingBytes -= bytes(sent.getLast());
       }
-      waiting.complete(new WatchReply.Notes(sent));
+      return sent;
     }
 
     void end() {

@@ -47,6 +47,7 @@ final class ShardedWatch implements Watch, Executor {
   final ShardGroups groups;
   final WatchQuery query;
   final WatchSight sight;
+  final FetchBudget fetches;
   private final ScheduledExecutorService watching;
   private final Watcher watcher;
   private final List<WatchedStay> stays = new ArrayList<>();
@@ -64,11 +65,13 @@ final class ShardedWatch implements Watch, Executor {
   ShardedWatch(
       ShardGroups groups,
       ScheduledExecutorService watching,
+      FetchBudget fetches,
       WatchQuery query,
       WatchPermit permit,
       Watcher watcher) {
     this.groups = groups;
     this.watching = watching;
+    this.fetches = fetches;
     this.query = query;
     this.watcher = watcher;
     this.listing = query.initial();

@@ -53,6 +53,9 @@ public sealed interface WatchReply extends VisitReply {
     /** The following notes must be judged by this revision of the directory, or by a later one. */
     record Judged(long directoryRevision) implements Note {}
 
+    /** Notes of this size are waiting, which is more than was asked for. */
+    record Backlog(long bytes) implements Note {}
+
     /** One change of a revision. All changes together may be too large for a message. */
     record Piece(KeyChange change, boolean shown) implements Note {}
 

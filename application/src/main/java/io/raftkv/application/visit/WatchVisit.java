@@ -20,7 +20,14 @@ public sealed interface WatchVisit extends Visit.Question {
    *
    * @param bytes the size at which the answer is full
    */
-  record Listen(long watch, int bytes) implements WatchVisit {}
+  record Listen(long watch, int bytes) implements WatchVisit {
+    /**
+     * The size with which a node asks while it has no memory for large notes. If more is waiting,
+     * the answer is a {@link WatchReply.Note.Backlog}. Older nodes never ask with this size, and
+     * answer it like any other.
+     */
+    public static final int SMALL_BYTES = 8 << 10;
+  }
 
   /** Asks a watch to report its progress, with the number of this request. */
   record AskProgress(long watch, long request) implements WatchVisit {}

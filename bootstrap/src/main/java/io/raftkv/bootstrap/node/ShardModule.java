@@ -19,6 +19,7 @@ import io.raftkv.application.shard.ShardedStores;
 import io.raftkv.application.shard.ShardedWatches;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.HeapShares;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.ShardSettings;
 import jakarta.inject.Singleton;
@@ -77,9 +78,9 @@ final class ShardModule {
 
   @Provides
   static PermittedWatches watches(
-      ShardHost groups, GroupFactory factory, Configuration configuration) {
+      ShardHost groups, GroupFactory factory, Configuration configuration, HeapShares heap) {
     return configuration.value(Settings.RAFT_ENABLED)
-        ? new ShardedWatches(groups, factory.watching())
+        ? new ShardedWatches(groups, factory.watching(), heap.answerBytes() / 2)
         : groups.first().watches();
   }
 
