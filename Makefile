@@ -14,20 +14,22 @@ SEED ?=
 FAULTS ?=
 CHAOS = ChaosIT
 
-.PHONY: build run test test-integration test-chaos soak bench bench-quick bench-cluster bench-cluster-quick \
+.PHONY: build run test test-rest test-integration test-chaos soak bench bench-quick bench-cluster bench-cluster-quick \
 	test-chaos-shards test-operator bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick test-coverage \
 	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages verify fix clean
 
-build:              ## build the jar and its libraries in bootstrap/target
-	$(MVN) -q package -Dmaven.test.skip
+build:              ## build the server and kvcli in bootstrap/target, if a source has changed
+	$(MVN) -q -Prun -Draftkv.flags=--version
 run:                ## build and start a server on port 8080
 	$(MVN) -q -Prun
 test:               ## run the unit tests
 	$(MVN) test
-test-integration:   ## run all tests, including those on real processes
+verify:             ## run the linters, the unit tests and a core of the tests on real processes; needs only a JDK
 	$(MVN) verify
-verify: test-integration
+test-rest:          ## run the other tests on real processes; as root, installs what they need
+	@MVN="$(MVN)" .ci/rest
+test-integration: verify test-rest  ## both
 test-chaos:         ## inject random faults into a cluster and check all responses: SECONDS=600 SEED=n
 	$(MVN) -q verify -pl bootstrap -am -Dtest=none -Dit.test=$(CHAOS) \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
@@ -38,7 +40,7 @@ test-chaos-shards:  ## the same on five nodes, while shards split, merge and mov
 	$(MAKE) test-chaos CHAOS=ShardsIT
 test-operator:      ## run all scenarios of the Kubernetes operator against a real API server; see docs/hacking.md
 	$(MVN) -q verify -pl deploy/operator/tests -am -Dtest=none -Dit.test='io/raftkv/operator/**/*IT' \
-	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false -Draftkv.operator.all=true
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 soak:               ## test random power losses and kills for longer; a failure prints its seed
 	$(MVN) -q verify -pl adapters-storage,bootstrap -am -Dtest=PowerLossTest -Dit.test=KillLoopIT \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
@@ -67,7 +69,7 @@ bench-shards-quick: dist  ## the same, but short, only to see that the benchmark
 	SECTIONS="machine shards-growth shards-costs shards-many" DOCS= benchmarks/run.sh quick $(REPORT)
 bench-encryption: dist  ## compare puts with and without encryption for 15 minutes; writes REPORT and DOCS
 	SECTIONS="machine encryption" MARKS="encryption report" DOCS=$(DOCS) benchmarks/run.sh full $(REPORT)
-test-coverage:      ## run all tests with coverage reports in each module's target/site/jacoco
+test-coverage:      ## run the tests of verify with coverage reports in each module's target/site/jacoco
 	$(MVN) -Pcoverage verify
 dist:               ## build the distribution, a folder and a tar.gz, in bootstrap/target/dist
 	$(MVN) -q package -Dmaven.test.skip && bootstrap/src/train/make-dist.sh bootstrap/target/dist/raftkv-$(VERSION)

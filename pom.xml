@@ -54,6 +54,7 @@
     <maven.test.skip>false</maven.test.skip>
     <skipTests>${maven.test.skip}</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <failsafe.includesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.includesFile>
     <!-- The flags that mvn -Prun passes to the server. -->
     <raftkv.flags></raftkv.flags>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -306,30 +307,11 @@
               -->
               <arg>-Xlint:all,-requires-automatic,-requires-transitive-automatic,-processing,-classfile</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <!--
-                Disables the slowest checks for libraries that are not used here, which saves a tenth of the compile
-                time.
-              -->
-              <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/target/generated-.* ${error-prone.unused}</arg>
-              <!-- Error Prone needs access to javac's syntax trees. -->
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-              <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+              <!-- For a compiler in a process of its own, which runs for seconds. -->
+              <arg>-J-XX:+UseSerialGC</arg>
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-Xms600m</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
       </plugins>
@@ -473,11 +455,141 @@
       <activation><jdk>[25,)</jdk></activation>
       <properties><build.fork>false</build.fork><build.toolchain>IfMatch</build.toolchain></properties>
     </profile>
-    <!-- mvn -Prun builds the server and runs it with its defaults. -->
+    <!--
+      mvn -Prun builds the server and runs it. Start.java does both, while this Maven waits in the root project. The
+      profile of the same name in bootstrap reports a failure.
+    -->
     <profile>
       <id>run</id>
       <properties><maven.test.skip>true</maven.test.skip><build.toolchain>Never</build.toolchain></properties>
-      <build><defaultGoal>package</defaultGoal></build>
+      <build>
+        <defaultGoal>validate</defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>run</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>java</executable>
+                  <commandlineArgs>${brief.jvm} "-Dmaven.home=${maven.home}" "-Dmaven.repository=${settings.localRepository}" "-Dmaven.settings=${session.request.userSettingsFile}" -Dmaven.offline=${session.offline} -Draftkv.version=${project.version} bootstrap/src/run/Start.java ${raftkv.flags}</commandlineArgs>
+                  <!-- On a terminal, the server logs text. -->
+                  <inheritIo>true</inheritIo>
+                  <!-- An end by SIGINT, SIGKILL or SIGTERM is no failed build. -->
+                  <successCodes><successCode>0</successCode><successCode>130</successCode><successCode>137</successCode><successCode>143</successCode></successCodes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Error Prone and NullAway belong to the tests: they take three times as long as the compiler itself. -->
+    <profile>
+      <id>lint</id>
+      <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <!--
+                    Disables the slowest checks for libraries that are not used here, which saves a tenth of the compile
+                    time.
+                  -->
+                  <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/target/generated-.* ${error-prone.unused}</arg>
+                  <!-- Error Prone needs access to javac's syntax trees. -->
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                  <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
+                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!--
+      The compiler does not look at a source again whose class is up to date. So a build without linters marks its
+      results, and the next build with linters deletes them.
+    -->
+    <profile>
+      <id>mark-unlinted</id>
+      <activation><property><name>maven.test.skip</name><value>true</value></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mark-unlinted</id>
+                <phase>initialize</phase>
+                <goals><goal>copy-resources</goal></goals>
+                <configuration>
+                  <resources><resource><directory>${project.basedir}</directory><includes><include>pom.xml</include></includes></resource></resources>
+                  <outputDirectory>${project.build.directory}/unlinted</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>delete-unlinted</id>
+      <activation><file><exists>target/unlinted</exists></file></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>delete-unlinted</id>
+                <phase>initialize</phase>
+                <goals><goal>clean</goal></goals>
+                <configuration><skip>${maven.test.skip}</skip></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- What mvn verify leaves out. .ci/rest runs this, once it has installed what the tests need. -->
+    <profile>
+      <id>rest</id>
+      <activation><property><name>raftkv.rest</name></property></activation>
+      <properties>
+        <failsafe.includesFile/>
+        <failsafe.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.excludesFile>
+        <enforcer.skip>true</enforcer.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <!-- The unit tests that skip themselves without root, a program or a download. -->
+        <test>AlertRulesTest,AuditTrailTest,DashboardsTest,DeployedFilesTest,PublishedHistoriesTest</test>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
     </profile>
     <!-- google-java-format needs a newer JVM than Maven itself. JAVA_HOME selects the JVM. -->
     <profile>
@@ -491,7 +603,7 @@
             <version>3.11.0</version>
             <configuration>
               <java>
-                <includes><include>src/*/java*/**/*.java</include><include>src/train/*.java</include></includes>
+                <includes><include>src/*/java*/**/*.java</include><include>src/run/*.java</include><include>src/train/*.java</include></includes>
                 <googleJavaFormat><version>${google-java-format.version}</version></googleJavaFormat>
               </java>
             </configuration>

@@ -13,6 +13,7 @@
   <properties>
     <!-- With -Draftkv.rewrite=true, the tests overwrite golden files and pictures with the current results. -->
     <raftkv.rewrite>false</raftkv.rewrite>
+    <raftkv.report.skip>${skipTests}</raftkv.report.skip>
   </properties>
 
   <dependencies>
@@ -23,6 +24,10 @@
     <dependency>
       <groupId>io.raftkv</groupId><artifactId>raftkv-operator</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <!-- This module is built last, because it reports on the tests of all others. -->
+    <dependency>
+      <groupId>io.raftkv</groupId><artifactId>raftkv-operator-tests</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
     </dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -69,6 +74,29 @@
             <raftkv.root>${maven.multiModuleProjectDirectory}</raftkv.root>
           </systemPropertyVariables>
         </configuration>
+      </plugin>
+      <!-- Says what this run has left out. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>report</id>
+            <phase>verify</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${raftkv.report.skip}</skip>
+              <executable>java</executable>
+              <arguments>
+                <argument>-Dmaven.java=${java.specification.version}</argument>
+                <argument>-cp</argument><argument>${project.build.testOutputDirectory}</argument>
+                <argument>io.raftkv.architecture.RunReport</argument>
+                <argument>${maven.multiModuleProjectDirectory}</argument>
+                <argument>${maven.build.timestamp}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -12,7 +12,7 @@
 
   <properties>
     <!-- If true, servers under test start without AOT caches, so the build need not record them first. -->
-    <raftkv.cold>${skipITs}</raftkv.cold>
+    <raftkv.cold>true</raftkv.cold>
     <test.reads>io.raftkv.bootstrap=com.fasterxml.jackson.core,org.yaml.snakeyaml</test.reads>
   </properties>
 
@@ -34,23 +34,6 @@
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-layout-template-json</artifactId></dependency>
     <!-- Ratis logs with SLF4J. XNIO logs with JBoss Logging, which finds Log4j by itself. -->
     <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
-    <!-- The S3 server for tests of backups. -->
-    <dependency><groupId>io.github.robothy</groupId><artifactId>local-s3-rest</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
-    <!-- The web console is tested in Chromium. axe-core checks whether it is accessible. -->
-    <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-support</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><scope>test</scope></dependency>
-    <!-- Helm itself renders the chart, as a library. The result is read into the types of the Kubernetes API. -->
-    <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>linux-amd64</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-rbac</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -121,6 +104,7 @@
               <filesets>
                 <fileset><directory>${project.build.directory}/lib</directory></fileset>
                 <fileset><directory>${project.build.directory}/dist</directory></fileset>
+                <fileset><directory>${project.build.directory}</directory><includes><include>built-from</include></includes></fileset>
               </filesets>
             </configuration>
           </execution>
@@ -244,6 +228,63 @@
   </build>
 
   <profiles>
+    <!-- A build without tests does not download their libraries. -->
+    <profile>
+      <id>tests</id>
+      <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
+      <dependencies>
+        <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
+        <!-- The S3 server for tests of backups. -->
+        <dependency><groupId>io.github.robothy</groupId><artifactId>local-s3-rest</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
+        <!-- The web console is tested in Chromium. axe-core checks whether it is accessible. -->
+        <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-support</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><scope>test</scope></dependency>
+        <!-- Helm itself renders the chart, as a library. The result is read into the types of the Kubernetes API. -->
+        <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>linux-amd64</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-rbac</artifactId><scope>test</scope></dependency>
+        <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <!-- Java runs Start.java from its source. It is compiled here only for the linters. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>lint-start</id>
+                <phase>prepare-package</phase>
+                <goals><goal>compile</goal></goals>
+                <configuration>
+                  <compileSourceRoots><root>${project.basedir}/src/run</root></compileSourceRoots>
+                  <outputDirectory>${project.build.directory}/run-classes</outputDirectory>
+                  <generatedSourcesDirectory>${project.build.directory}/generated-sources/run</generatedSourcesDirectory>
+                  <compilerArgs combine.children="append"><arg>-Xlint:-path</arg></compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Recording the AOT caches pays off for the many starts of the other tests, but not for the core. -->
+    <profile>
+      <id>rest</id>
+      <activation><property><name>raftkv.rest</name></property></activation>
+      <properties><raftkv.cold>${skipITs}</raftkv.cold></properties>
+    </profile>
+    <profile>
+      <id>chosen-tests</id>
+      <activation><property><name>it.test</name></property></activation>
+      <properties><raftkv.cold>${skipITs}</raftkv.cold></properties>
+    </profile>
     <!-- In continuous integration, a failed test on real processes runs again if it is marked with @MayRunAgain. -->
     <profile>
       <id>may-run-again</id>
@@ -273,26 +314,25 @@
         </plugins>
       </build>
     </profile>
+    <!-- Fails mvn -Prun, without a stack trace, if Start.java says so. -->
     <profile>
       <id>run</id>
       <build>
         <plugins>
           <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
             <executions>
               <execution>
                 <id>run</id>
-                <phase>package</phase>
-                <goals><goal>exec</goal></goals>
+                <goals><goal>enforce</goal></goals>
                 <configuration>
-                  <executable>java</executable>
-                  <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
-                  <commandlineArgs>-XX:+UseG1GC -XX:G1HeapRegionSize=8m -XX:MaxGCPauseMillis=50 -jar ${project.build.directory}/raftkv.jar ${raftkv.flags}</commandlineArgs>
-                  <!-- On a terminal, the server logs text. -->
-                  <inheritIo>true</inheritIo>
-                  <!-- A server that Ctrl-C or SIGTERM ends early is no failed build. -->
-                  <successCodes><successCode>0</successCode><successCode>130</successCode><successCode>143</successCode></successCodes>
+                  <rules>
+                    <requireFilesDontExist>
+                      <files><file>${maven.multiModuleProjectDirectory}/target/run-failed</file></files>
+                      <message>RaftKV was not built, or ended with an error. The lines above say why.</message>
+                    </requireFilesDontExist>
+                  </rules>
                 </configuration>
               </execution>
             </executions>

@@ -145,9 +145,8 @@ start() {
     return
   fi
   if [ ! -f "$jar" ]; then
-    echo "Building $jar; this takes a few minutes"
     # shellcheck disable=SC2086 # MVN is a command with its flags
-    (cd "$root" && ${MVN:-mvn -B -ntp} -q package -Dmaven.test.skip)
+    (cd "$root" && ${MVN:-mvn -B -ntp} -q -Prun -Draftkv.flags=--version)
   fi
   if [ -n "$tls" ] && [ ! -f "$certs/ca-cert.pem" ]; then
     "$root/deploy/certs.sh" "$certs"

@@ -16,8 +16,6 @@
     <!-- The distributions that play the images raftkv and raftkv-operator. -->
     <raftkv.server.dist>${maven.multiModuleProjectDirectory}/bootstrap/target/dist/raftkv-${project.version}</raftkv.server.dist>
     <raftkv.operator.dist>${maven.multiModuleProjectDirectory}/deploy/operator/target/dist/raftkv-operator-${project.version}</raftkv.operator.dist>
-    <!-- With true, the further scenarios run, too: see make test-operator. -->
-    <raftkv.operator.all>false</raftkv.operator.all>
   </properties>
 
   <dependencies>
@@ -53,6 +51,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- These take half an hour. make test-operator runs them. -->
+          <excludes><exclude>**/OperatorRecoveryIT.java</exclude><exclude>**/OperatorScenariosIT.java</exclude></excludes>
           <!-- Native access lets the tests open sockets in their network namespaces. -->
           <argLine>${brief.jvm} --enable-native-access=ALL-UNNAMED</argLine>
           <systemPropertyVariables>
@@ -60,7 +60,6 @@
             <raftkv.root>${maven.multiModuleProjectDirectory}</raftkv.root>
             <raftkv.server.dist>${raftkv.server.dist}</raftkv.server.dist>
             <raftkv.operator.dist>${raftkv.operator.dist}</raftkv.operator.dist>
-            <raftkv.operator.all>${raftkv.operator.all}</raftkv.operator.all>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -24,7 +24,7 @@ public final class SmallDisk implements AutoCloseable {
         run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", folder.toString());
     return failure.isEmpty()
         ? new SmallDisk(folder)
-        : abort("skipped: only root can mount a tmpfs, and mounting failed: " + failure);
+        : abort("only root can mount a tmpfs, and mounting failed: " + failure);
   }
 
   /**
@@ -45,7 +45,7 @@ public final class SmallDisk implements AutoCloseable {
     }
     return failure.isEmpty()
         ? new SmallDisk(folder)
-        : abort("skipped: only root can mount an image, and mounting failed: " + failure);
+        : abort("only root can mount an image, and mounting failed: " + failure);
   }
 
   /** Freezes the file system: writes to it hang until {@link #thaw}. */

@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -54,5 +55,6 @@ final class ChaosIT {
     ChaosRun run = new ChaosRun(cluster, faults, seed);
     run.run(Duration.ofSeconds(seconds));
     assertTrue(run.answers() > 10 * seconds, "only " + run.answers() + " requests were answered");
+    assumeTrue(cuts, "passed, but without partitions, which need root and iproute2");
   }
 }

@@ -59,7 +59,7 @@ final class Namespaces implements NodeNetwork {
     String obstacle = obstacle();
     return obstacle.isEmpty()
         ? make()
-        : abort("skipped: network namespaces need root and ip (iproute2): " + obstacle);
+        : abort("network namespaces need root and ip (iproute2): " + obstacle);
   }
 
   /** Returns why namespaces are not available, or an empty text if they are. */

@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.time.Duration;
@@ -96,5 +97,6 @@ final class ShardsIT {
     run.run(Duration.ofSeconds(seconds));
     System.out.println("keys moved " + run.moves() + " times, for " + run.answers() + " answers");
     assertTrue(run.moves() > 1, "the keys did not move");
+    assumeTrue(CUTS, "passed, but without partitions, which need root and iproute2");
   }
 }

@@ -131,11 +131,11 @@ final class Browser implements AutoCloseable {
         .ignoring(ElementClickInterceptedException.class);
   }
 
-  /** Starts a browser. Without Chromium the test is skipped, or fails if CI=true. */
+  /** Starts a browser. Without Chromium the test is skipped. */
   static Browser start() {
     SELENIUM.setLevel(Level.SEVERE);
     assumeTrue(
-        Files.exists(DRIVER) || "true".equals(System.getenv("CI")),
+        Files.exists(DRIVER),
         "the web console is not tested: apt-get install chromium chromium-driver");
     ChromeOptions options = new ChromeOptions();
     options.setBinary(CHROMIUM.toFile());

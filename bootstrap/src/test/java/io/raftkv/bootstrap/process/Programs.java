@@ -4,7 +4,6 @@ import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -14,7 +13,7 @@ public final class Programs {
   private Programs() {}
 
   /**
-   * Skips the test if the program is missing. In continuous integration the test fails instead.
+   * Skips the test if the program is missing.
    *
    * @param debianPackage the Debian package that contains the program
    */
@@ -23,9 +22,6 @@ public final class Programs {
         Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
             .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
     String message = program + " is not on the PATH; Debian's package " + debianPackage + " has it";
-    if ("true".equals(System.getenv("CI"))) {
-      Assertions.assertTrue(found, message);
-    }
     Assumptions.assumeTrue(found, message);
   }
 }

@@ -1,10 +1,8 @@
 package io.raftkv.testkit.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.domain.command.Precondition;
 import java.io.IOException;
@@ -57,17 +55,5 @@ final class HistoryTextTest {
                 () -> HistoryText.parse("# two lines\n\n" + line + "\n"))
             .toString();
     assertTrue(thrown.contains(": line 3: ") && thrown.contains(why), thrown);
-  }
-
-  /** Skipped without {@code -Draftkv.history=FILE}. */
-  @Test
-  void keptHistoryIsLinearizable() throws IOException {
-    String file = System.getProperty("raftkv.history");
-    assumeTrue(file != null, "no -Draftkv.history");
-    List<Operation<Call, Reply>> history = HistoryText.read(Path.of(String.valueOf(file)));
-    Verdict verdict =
-        LinearizabilityChecker.check(KeyModel.INSTANCE, history, SearchLimits.STANDARD);
-    assertInstanceOf(Verdict.Linearizable.class, verdict, verdict::describe);
-    assertInstanceOf(RevisionOrder.Verdict.InOrder.class, RevisionOrder.check(history));
   }
 }

@@ -20,12 +20,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the checker's verdicts with published ones on histories of etcd and of a key-value
- * store. We may not distribute these histories. {@code -Draftkv.histories.dir} names a folder with
- * the {@code jepsen} and {@code kv} of Porcupine's {@code test_data}. Without the property, the
- * tests are skipped.
+ * store. We may not distribute these histories. The variable {@code PORCUPINE_DATA} names a folder
+ * with the {@code jepsen} and {@code kv} of Porcupine's {@code test_data}. {@code make test-rest}
+ * downloads them.
  */
 final class PublishedHistoriesTest {
-  private static final @Nullable String FOLDER = System.getProperty("raftkv.histories.dir");
+  private static final @Nullable String FOLDER = System.getenv("PORCUPINE_DATA");
 
   /** The numbers of the linearizable histories, from Porcupine's tests, which leave out 95. */
   private static final Set<Integer> LINEARIZABLE =
@@ -35,7 +35,7 @@ final class PublishedHistoriesTest {
 
   @BeforeEach
   void requireHistories() {
-    assumeTrue(FOLDER != null, "no -Draftkv.histories.dir");
+    assumeTrue(FOLDER != null, "Porcupine's histories are not downloaded");
   }
 
   static Stream<Arguments> etcd() {

@@ -13,13 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Scenarios in which data, users or objects get lost. */
-@EnabledIfSystemProperty(
-    named = "raftkv.operator.all",
-    matches = "true",
-    disabledReason = "make test-operator runs these scenarios")
 final class OperatorRecoveryIT extends Scenarios {
 
   private static final String AGE_PUBLIC =

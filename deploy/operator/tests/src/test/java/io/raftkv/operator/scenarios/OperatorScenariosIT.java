@@ -17,14 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
 
 /** Scenarios in which the spec, the keys or the machines change. */
-@EnabledIfSystemProperty(
-    named = "raftkv.operator.all",
-    matches = "true",
-    disabledReason = "make test-operator runs these scenarios")
 final class OperatorScenariosIT extends Scenarios {
 
   @Test
