@@ -60,6 +60,9 @@ public final class Main {
 
   private static void run(Configuration configuration) {
     UnknownHosts.forgetSoon();
+    // In TLS 1.2 a client could repeat the server's costly part of the handshake at will, and
+    // change its identity within a connection. JSSE has only this switch against it.
+    System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     LogSetup.apply(
         configuration.value(Settings.LOG_LEVEL), configuration.value(Settings.LOG_FORMAT));
     LastResort lastResort = new LastResort(CANNOT_RUN, System.err);

@@ -200,6 +200,12 @@ public final class GrpcEndpoint {
     server.shutdown();
   }
 
+  /** Closes the port and all connections at once, as the end of the process would. */
+  public void abort() {
+    sockets.disconnectAll();
+    server.shutdownNow();
+  }
+
   /**
    * Accepts no new calls, ends the streams that clients keep open, waits for the other calls, and
    * closes the connections. Blocks.

@@ -72,13 +72,22 @@ public final class ServerSockets {
     for (Channel connection : open) {
       if (Objects.equals(connection.remoteAddress(), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
           && Objects.equals(connection.localAddress(), call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))) {
-        // The handlers would wait for the responses under way, so the request goes past them.
-        ChannelHandlerContext first = connection.pipeline().firstContext();
-        if (first != null) {
-          var _ = first.close();
-        }
+        disconnect(connection);
       }
     }
+  }
+
+  private static void disconnect(Channel connection) {
+    // The handlers would wait for the responses under way, so the request goes past them.
+    ChannelHandlerContext first = connection.pipeline().firstContext();
+    if (first != null) {
+      var _ = first.close();
+    }
+  }
+
+  /** Closes all connections at once, and drops what was not sent. */
+  public void disconnectAll() {
+    open.forEach(ServerSockets::disconnect);
   }
 
   /** Returns the limit of connections, which also counts the open ones. */

@@ -77,6 +77,12 @@ public final class HttpEndpoint {
     dispatcher.leave();
   }
 
+  /** Closes the port and all connections at once, as the end of the process would. */
+  public void abort() throws InterruptedException {
+    listener.stopAccepting();
+    listener.close();
+  }
+
   /**
    * Stops accepting connections, waits for the requests under way, then closes all connections.
    * After {@link #leave} it first waits until the clients have moved to other nodes, for at most

@@ -34,6 +34,7 @@ public final class PeerNetwork implements AutoCloseable {
   private final Supplier<@Nullable NodeCondition> condition;
   private volatile @Nullable Identity first;
   private volatile ClientAddresses clients = ClientAddresses.NONE;
+  private volatile boolean closed;
 
   /**
    * Creates a network without connections. Its port opens when the first group starts.
@@ -124,9 +125,17 @@ public final class PeerNetwork implements AutoCloseable {
     var _ = endpoint.listen(options.bindHost(), options.port());
   }
 
-  /** Closes the port and all connections. Call this after the groups are closed. Blocks briefly. */
+  boolean isClosed() {
+    return closed;
+  }
+
+  /**
+   * Closes the port and all connections. Groups that are closed afterwards end without a word to
+   * the other nodes. Blocks briefly. Idempotent.
+   */
   @Override
   public void close() {
+    closed = true;
     endpoint.close();
     connections.close();
     threads.close();

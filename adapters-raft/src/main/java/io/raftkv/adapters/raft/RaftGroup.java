@@ -381,8 +381,10 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     if (serving.isClosed()) {
       return;
     }
-    handOver(); // again: a node that stops may have made this one the leader
-    current.awaitOutcomes(OUTCOME_TIMEOUT);
+    if (!network.isClosed()) {
+      handOver(); // again: a node that stops may have made this one the leader
+      current.awaitOutcomes(OUTCOME_TIMEOUT);
+    }
     serving.close();
     threads.close();
     try {

@@ -1,5 +1,6 @@
 package io.raftkv.bootstrap.logging;
 
+import io.raftkv.bootstrap.audit.AuditTrail;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.core.LoggerContext;
@@ -65,6 +66,7 @@ public final class LogSetup {
     if (!detailed) {
       context.getConfiguration().getLoggerConfig("org.apache.ratis").addFilter(new RatisRecords());
     }
+    AuditTrail.logAtEveryLevel();
     JdkRecords.install(); // both copies of gRPC, ours and that of Ratis, use the JDK's logging
   }
 

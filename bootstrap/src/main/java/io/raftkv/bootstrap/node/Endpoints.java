@@ -142,6 +142,19 @@ final class Endpoints {
     }
   }
 
+  /** Closes all ports and connections at once. {@link #close} must follow, and ends the threads. */
+  void abort() throws InterruptedException {
+    if (grpc != null) {
+      grpc.abort();
+    }
+    if (etcd != null) {
+      etcd.abort();
+    }
+    if (http != null) {
+      http.abort();
+    }
+  }
+
   /**
    * Closes the endpoints for new requests, and waits for those under way. Blocks.
    *

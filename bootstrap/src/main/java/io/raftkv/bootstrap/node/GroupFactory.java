@@ -336,12 +336,17 @@ final class GroupFactory implements AutoCloseable {
         : new StartMode.ExistingDataOnly();
   }
 
+  /** Closes the port for other nodes, and all connections to them. */
+  void disconnect() {
+    if (network != null) {
+      network.close();
+    }
+  }
+
   /** Closes what the groups share. Call this after their logs are closed. */
   @Override
   public void close() {
     watching.shutdown();
-    if (network != null) {
-      network.close();
-    }
+    disconnect();
   }
 }

@@ -1,6 +1,8 @@
 package io.raftkv.bootstrap.node;
 
 import io.raftkv.application.api.Credentials;
+import io.raftkv.application.api.Leadership;
+import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.duration.GoDuration;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.LogStart;
@@ -42,6 +44,7 @@ public final class Node implements LocalServer {
   private final Ticks ticks;
   private final ReadyLine readyLine;
   private final Object gate = new Object();
+  private volatile boolean ownsJvm = true;
   private boolean listening; // guarded by gate
   private boolean stopping; // guarded by gate
 
@@ -85,6 +88,16 @@ public final class Node implements LocalServer {
   }
 
   /**
+   * Works as {@link #of}, for a node in the JVM of another program. The node neither collects that
+   * JVM's garbage nor switches off its heap dumps.
+   */
+  public static Node ofSharedJvm(Configuration configuration) {
+    Node node = of(configuration);
+    node.ownsJvm = false;
+    return node;
+  }
+
+  /**
    * Creates a node that serves restored data, and only to callers with this key. Its clock stands
    * still, so no key expires.
    */
@@ -117,7 +130,7 @@ public final class Node implements LocalServer {
       return objection;
     }
     try {
-      String unreadable = encryption.prepare();
+      String unreadable = encryption.prepare(ownsJvm);
       if (unreadable != null) {
         return unreadable;
       }
@@ -148,7 +161,7 @@ public final class Node implements LocalServer {
       String fault = endpoints.open();
       listening = fault == null;
       if (listening) {
-        ticks.watch();
+        ticks.watch(ownsJvm);
       }
       return fault;
     }
@@ -176,6 +189,21 @@ public final class Node implements LocalServer {
     return status.address();
   }
 
+  /** Returns the address for clients of etcd; null if the node does not listen for them. */
+  public @Nullable String etcdAddress() {
+    return status.etcdAddress();
+  }
+
+  /** Returns the state that the node reports to clients. */
+  public NodeStatus status() {
+    return status.status();
+  }
+
+  /** Returns the leadership of the first group, as this node sees it. */
+  public Leadership leadership() {
+    return group.replication().cluster().leadership();
+  }
+
   /**
    * Stops the node. Clients are told to use another node, and the leadership is handed over, while
    * open requests are served. Then the log is made durable. Blocks for at most ten seconds while
@@ -186,12 +214,8 @@ public final class Node implements LocalServer {
    */
   @Override
   public void stop() {
-    synchronized (gate) {
-      stopping = true;
-      status.enter(Phase.DRAINING);
-    }
-    group.watches().stop(); // watches would last as long as their clients
-    shards.shards().forEach(shard -> shard.watches().stop());
+    beginStop();
+    stopWatches(); // they would last as long as their clients
     long end = System.nanoTime() + GRACE.toNanos();
     endpoints.leave();
     shards.handOver();
@@ -204,12 +228,46 @@ public final class Node implements LocalServer {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    close();
+  }
+
+  /**
+   * Ends the node as a crash would for clients and peers: all connections break, and the leadership
+   * is not handed over. Unlike a crash, it closes the files. Blocks.
+   */
+  public void abort() {
+    beginStop();
+    groups.disconnect();
+    try {
+      endpoints.abort();
+      stopWatches();
+      var _ = endpoints.close(Duration.ZERO);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    close();
+  }
+
+  private void beginStop() {
+    synchronized (gate) {
+      stopping = true;
+      status.enter(Phase.DRAINING);
+    }
+  }
+
+  private void stopWatches() {
+    group.watches().stop();
+    shards.shards().forEach(shard -> shard.watches().stop());
+  }
+
+  private void close() {
     group.commit().close();
     ticks.stop();
     upkeep.close();
     shards.stop();
     groups.close();
     meters.close();
+    audit.close();
     LOG.info("RaftKV stopped");
   }
 }

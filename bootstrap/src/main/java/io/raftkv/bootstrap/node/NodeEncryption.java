@@ -78,8 +78,8 @@ final class NodeEncryption {
    *
    * @return why the node cannot start; null if it can
    */
-  @Nullable String prepare() throws IOException {
-    if (enabled) {
+  @Nullable String prepare(boolean ownsJvm) throws IOException {
+    if (enabled && ownsJvm) {
       forbidDumps();
     }
     return folder.prepare();

@@ -48,6 +48,7 @@ final class NodeState implements NodeInspection {
   private final OwnCondition condition;
   private volatile @Nullable String address;
   private volatile @Nullable String grpcAddress;
+  private volatile @Nullable String etcdAddress;
   private volatile Phase phase = Phase.RECOVERING;
 
   /** The phases of a node's life. */
@@ -99,8 +100,13 @@ final class NodeState implements NodeInspection {
 
   /** Notes the port on which clients of etcd reach the node. */
   void listeningForEtcd(int port) {
-    replication.servesClientsAt(
-        Map.of(EtcdEndpoint.API, new HostPort(hosts.etcd(), port).toString()));
+    String reached = new HostPort(hosts.etcd(), port).toString();
+    etcdAddress = reached;
+    replication.servesClientsAt(Map.of(EtcdEndpoint.API, reached));
+  }
+
+  @Nullable String etcdAddress() {
+    return etcdAddress;
   }
 
   @Nullable String address() {

@@ -118,11 +118,13 @@ final class Ticks {
   }
 
   /** Starts the tasks of a node that listens, even before it serves. */
-  void watch() {
+  void watch(boolean ownsJvm) {
     tls.ifPresent(own -> every(FILES, files, own::look));
     every(HealthJudge.PERIOD, health::look);
     every(HealthJudge.PERIOD, endpoints::look);
-    every(UnusedHeap.PERIOD, UnusedHeap.ofThisProcess()::look);
+    if (ownsJvm) {
+      every(UnusedHeap.PERIOD, UnusedHeap.ofThisProcess()::look);
+    }
     every(DiskWatch.PERIOD, dataDisk, disk::look);
     Set<Path> folders =
         new LinkedHashSet<>(

@@ -152,9 +152,10 @@ public final class Replica implements Closeable {
 
   /**
    * Keeps Ratis from ending the process if it cannot listen. Ratis also takes over the handler of
-   * uncaught exceptions as soon as that class is loaded, so the old handler is restored.
+   * uncaught exceptions as soon as that class is loaded, so the old handler is restored. A second
+   * thread must not take Ratis's handler for the old one.
    */
-  private static void keepExitHandling() {
+  private static synchronized void keepExitHandling() {
     Thread.UncaughtExceptionHandler ours = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.disableSystemExit();
     Thread.setDefaultUncaughtExceptionHandler(ours);

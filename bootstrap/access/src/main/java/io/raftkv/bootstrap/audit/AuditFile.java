@@ -9,20 +9,22 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Optional;
 import java.util.Set;
 import org.apache.logging.log4j.Level;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.appender.RollingFileAppender;
 import org.apache.logging.log4j.core.appender.rolling.DefaultRolloverStrategy;
 import org.apache.logging.log4j.core.appender.rolling.SizeBasedTriggeringPolicy;
 import org.apache.logging.log4j.core.config.Configuration;
-import org.apache.logging.log4j.core.config.LoggerConfig;
+import org.apache.logging.log4j.core.config.NullConfiguration;
+import org.apache.logging.log4j.core.impl.Log4jLogEvent;
 import org.apache.logging.log4j.core.layout.PatternLayout;
+import org.apache.logging.log4j.message.SimpleMessage;
 import org.jspecify.annotations.Nullable;
 
-/** The file of the audit log, as an appender of Log4j. */
+/**
+ * The file of the audit log. Its appender is no part of Log4j's configuration, which several nodes
+ * and another program may share. Thread-safe.
+ */
 final class AuditFile {
   /** The largest size of a file, in bytes. */
   static final long BYTES_MAX = 100L << 20;
@@ -30,27 +32,29 @@ final class AuditFile {
   private static final int FILES_MAX = 10;
   private static final String PERMISSIONS = "rw-------";
 
-  private AuditFile() {}
+  private final RollingFileAppender appender;
 
   /**
-   * Adds the logger to Log4j's configuration. Its lines are written at every level of the server's
-   * log.
+   * Opens the file.
    *
-   * @param file the file; empty for the server's log
    * @param bytesMax the size at which the file is rolled over, in bytes
    * @throws IOException if the file cannot be written
    */
-  static void attach(Optional<Path> file, long bytesMax) throws IOException {
-    LoggerContext context = (LoggerContext) LogManager.getContext(false);
-    Configuration configuration = context.getConfiguration();
-    LoggerConfig logger = new LoggerConfig(AuditTrail.LOGGER, Level.INFO, file.isEmpty());
-    if (file.isPresent()) {
-      RollingFileAppender appender = appender(configuration, file.get(), bytesMax);
-      configuration.addAppender(appender);
-      logger.addAppender(appender, null, null);
-    }
-    configuration.addLogger(AuditTrail.LOGGER, logger);
-    context.updateLoggers();
+  AuditFile(Path file, long bytesMax) throws IOException {
+    appender = appender(new NullConfiguration(), file, bytesMax);
+  }
+
+  /** Appends a line. Throws an unchecked exception if the disk refuses it. */
+  void write(String line) {
+    appender.append(
+        Log4jLogEvent.newBuilder()
+            .setLevel(Level.INFO)
+            .setMessage(new SimpleMessage(line))
+            .build());
+  }
+
+  void close() {
+    appender.stop();
   }
 
   private static RollingFileAppender appender(Configuration configuration, Path file, long bytesMax)

@@ -7,13 +7,16 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
+import org.apache.logging.log4j.core.config.Configurator;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The audit log. Each event is a line of JSON from the logger {@value #LOGGER}: in a file, or in
- * the server's log if no file is set. A line is written to the file before the caller continues,
- * but not synced.
+ * The audit log. Each event is a line of JSON: in a file, or if no file is set, in the server's log
+ * from the logger {@value #LOGGER}. A line is written to the file before the caller continues, but
+ * not synced.
  */
 public final class AuditTrail implements AuditLog {
   /** The logger's name. */
@@ -26,6 +29,7 @@ public final class AuditTrail implements AuditLog {
   private final InstantSource clock;
   private final AtomicLong lost = new AtomicLong();
   private final StrangersBudget budget;
+  private volatile @Nullable AuditFile opened;
 
   /** Creates an audit log in the file, which {@link #open} opens, or in the server's log. */
   public AuditTrail(Optional<Path> file, InstantSource clock) {
@@ -34,14 +38,33 @@ public final class AuditTrail implements AuditLog {
     this.budget = new StrangersBudget(clock);
   }
 
+  /** Makes the server's log take events whatever its level. Call this once that log is set up. */
+  public static void logAtEveryLevel() {
+    Configurator.setLevel(LOGGER, Level.INFO);
+  }
+
   /**
-   * Opens the file. Call this once, after the server's log is set up; closing that log closes the
-   * file.
+   * Opens the file, if one is set. Call this once.
    *
    * @throws IOException if the file cannot be written
    */
   public void open() throws IOException {
-    AuditFile.attach(file, AuditFile.BYTES_MAX);
+    open(AuditFile.BYTES_MAX);
+  }
+
+  void open(long bytesMax) throws IOException {
+    if (file.isPresent()) {
+      opened = new AuditFile(file.get(), bytesMax);
+    }
+  }
+
+  /** Closes the file. Later events go to the server's log. */
+  public void close() {
+    AuditFile target = opened;
+    opened = null;
+    if (target != null) {
+      target.close();
+    }
   }
 
   /** Returns the file; empty if events go to the server's log. */
@@ -72,9 +95,14 @@ public final class AuditTrail implements AuditLog {
 
   private void write(AuditEvent event) {
     String line = AuditLine.of(clock.instant(), event);
+    AuditFile target = opened;
     try {
-      // A full disk may have kept part of a line; this event needs a line of its own.
-      lines.info(lost.get() > 0 && file.isPresent() ? "\n" + line : line);
+      if (target == null) {
+        lines.info(line);
+      } else {
+        // A full disk may have kept part of a line; this event needs a line of its own.
+        target.write(lost.get() > 0 ? "\n" + line : line);
+      }
     } catch (RuntimeException e) {
       lost(e);
       return;

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,9 +27,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.core.Appender;
 import org.apache.logging.log4j.core.LoggerContext;
-import org.apache.logging.log4j.core.config.Configuration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,26 +44,22 @@ final class AuditTrailTest {
   private final LogLines serverLog =
       new LogLines(Level.WARN, AuditTrail.class.getName(), AuditTrail.LOGGER);
 
-  private static Configuration log4j() {
-    return ((LoggerContext) LogManager.getContext(false)).getConfiguration();
-  }
+  private final List<AuditTrail> trails = new ArrayList<>();
 
   @AfterEach
-  void removeAppender() {
+  void close() {
     serverLog.close();
-    Appender appender =
-        log4j().getLoggerConfig(AuditTrail.LOGGER).getAppenders().get(AuditTrail.LOGGER);
-    log4j().removeLogger(AuditTrail.LOGGER);
-    if (appender != null) {
-      appender.stop();
-    }
-    log4j().getAppenders().remove(AuditTrail.LOGGER);
-    ((LoggerContext) LogManager.getContext(false)).updateLoggers();
+    trails.forEach(AuditTrail::close);
+    LoggerContext context = (LoggerContext) LogManager.getContext(false);
+    context.getConfiguration().removeLogger(AuditTrail.LOGGER);
+    context.updateLoggers();
   }
 
   private AuditTrail trail(Path file, long bytesMax) throws IOException {
-    AuditFile.attach(Optional.of(file), bytesMax);
-    return new AuditTrail(Optional.of(file), CLOCK);
+    AuditTrail trail = new AuditTrail(Optional.of(file), CLOCK);
+    trails.add(trail);
+    trail.open(bytesMax);
+    return trail;
   }
 
   private static AuditEvent event(String who, String object) {
@@ -95,6 +90,20 @@ final class AuditTrailTest {
             + "\"object\":\"k/1\",\"verdict\":\"denied\",\"reason\":\"no right\"}\n",
         Files.readString(file));
     assertEquals(List.of(), serverLog.lines(), "the server's log must not contain the event");
+  }
+
+  @Test
+  void twoNodesInOneJvmKeepTheirEventsApart() throws IOException {
+    AuditTrail first = trail(folder.resolve("first.log"), 1 << 20);
+    AuditTrail second = trail(folder.resolve("second.log"), 1 << 20);
+    first.record(event("ann", "k"));
+    first.close();
+    second.record(event("bob", "k"));
+    for (var file : Map.of("first.log", "ann", "second.log", "bob").entrySet()) {
+      List<String> lines = Files.readAllLines(folder.resolve(file.getKey()));
+      assertEquals(1, lines.size(), lines::toString);
+      assertEquals(file.getValue(), parsed(lines.getFirst()).get("who"));
+    }
   }
 
   @ParameterizedTest
@@ -184,14 +193,13 @@ final class AuditTrailTest {
   @ParameterizedTest
   @ValueSource(strings = {"missing/audit.log", ".", "/dev/full", "/proc/audit.log"})
   void unwritableFilesAreRefused(String path) {
-    assertThrows(
-        IOException.class,
-        () -> AuditFile.attach(Optional.of(folder.resolve(path)), AuditFile.BYTES_MAX));
+    assertThrows(IOException.class, () -> trail(folder.resolve(path), AuditFile.BYTES_MAX));
   }
 
   @Test
   void withoutAFileEventsGoToTheServersLogAtAnyLevel() throws IOException {
     AuditTrail trail = new AuditTrail(Optional.empty(), CLOCK);
+    AuditTrail.logAtEveryLevel();
     trail.open();
     trail.record(event("ann\nroot", "k"));
     assertEquals(1, serverLog.lines().size());
@@ -230,7 +238,7 @@ final class AuditTrailTest {
       assertEquals("back", parsed(lines.get(lines.size() - 2)).get("who"));
       assertEquals("last", parsed(lines.getLast()).get("who"));
       assertFalse(lines.stream().anyMatch(line -> line.contains("\"lost\"")));
-      removeAppender(); // closes the file, so that the disk can be unmounted
+      trail.close(); // so that the disk can be unmounted
     }
   }
 }

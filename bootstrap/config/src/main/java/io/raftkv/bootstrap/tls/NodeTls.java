@@ -25,12 +25,6 @@ public final class NodeTls {
   private static final Duration SOON = Duration.ofDays(30);
   private static final Duration REMIND = Duration.ofDays(1);
 
-  static {
-    // In TLS 1.2 a client could repeat the server's costly part of the handshake at will, and
-    // change its identity within a connection. JSSE has only this switch against it.
-    System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
-  }
-
   private final TlsFiles files;
   private final boolean inCluster;
   private final InstantSource clock;

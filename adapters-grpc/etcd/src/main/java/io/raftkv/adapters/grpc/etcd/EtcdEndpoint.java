@@ -151,6 +151,12 @@ public final class EtcdEndpoint {
     server.shutdown();
   }
 
+  /** Closes the port and all connections at once, as the end of the process would. */
+  public void abort() {
+    sockets.disconnectAll();
+    server.shutdownNow();
+  }
+
   /**
    * Accepts no new calls, waits for those under way, and closes the connections. Blocks.
    *
