@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class AccessSwitchIT {
   private static final int ROUNDS = 3;
 
-  @RegisterExtension static final Clusters CLUSTERS = new Clusters();
+  @RegisterExtension static final Clusters CLUSTERS = Clusters.inProcess();
   private static final HttpClient HTTP = NodeClient.connections();
   private static final Map<ClusterNode, NodeClient> ETCD = new HashMap<>();
   private static ClusterProcesses cluster;

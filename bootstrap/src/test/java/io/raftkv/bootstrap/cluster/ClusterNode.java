@@ -1,6 +1,8 @@
 package io.raftkv.bootstrap.cluster;
 
+import io.raftkv.bootstrap.inprocess.InProcessNode;
 import io.raftkv.bootstrap.process.Distribution;
+import io.raftkv.bootstrap.process.InProcessServer;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.File;
 import java.io.IOException;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * A node, which may run or not. Its name, addresses and folders stay the same over all its
  * processes, whose output goes to one file. Any thread may use its client and read its properties;
  * only one thread at a time may do more.
+ *
+ * <p>A node may run in the JVM of the tests instead. It can then be started and killed, but it
+ * takes no other signal, and has no log of its own.
  */
 final class ClusterNode implements AutoCloseable {
   private static final String NOTE = "=== ";
@@ -44,13 +49,22 @@ final class ClusterNode implements AutoCloseable {
   private final NodeNetwork.Place place;
   private final Path folder;
   private final Path log;
+  private final boolean inProcess;
   private volatile NodeClient client;
   private List<String> flags = List.of();
   private volatile @Nullable Process process;
+  private volatile @Nullable InProcessNode local;
   private volatile boolean paused;
   private int etcdPort;
 
-  ClusterNode(String name, NodeNetwork.Place place, Path parent, HttpClient http, String scheme) {
+  ClusterNode(
+      String name,
+      NodeNetwork.Place place,
+      Path parent,
+      HttpClient http,
+      String scheme,
+      boolean inProcess) {
+    this.inProcess = inProcess;
     this.name = name;
     this.place = place;
     this.folder = parent.resolve(name);
@@ -99,8 +113,7 @@ final class ClusterNode implements AutoCloseable {
       throw new IllegalStateException(name + " runs already");
     }
     flags = List.copyOf(newFlags);
-    List<String> command = new ArrayList<>(place.prefix());
-    command.addAll(Distribution.server("-Xmx256m")); // three nodes share a machine
+    List<String> command = new ArrayList<>();
     command.add("--server.http-addr=" + place.httpAddress());
     command.add("--server.grpc-addr=" + place.grpcAddress());
     command.add("--storage.data-dir=" + folder.resolve("data"));
@@ -109,6 +122,12 @@ final class ClusterNode implements AutoCloseable {
     }
     command.addAll(flags);
     Files.createDirectories(folder);
+    if (inProcess) {
+      local = InProcessServer.node(command);
+      return;
+    }
+    command.addAll(0, Distribution.server("-Xmx256m")); // three nodes share a machine
+    command.addAll(0, place.prefix());
     note("start " + String.join(" ", command));
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -135,7 +154,8 @@ final class ClusterNode implements AutoCloseable {
 
   boolean isRunning() {
     Process current = process;
-    return current != null && current.isAlive();
+    InProcessNode node = local;
+    return node != null ? node.isRunning() : current != null && current.isAlive();
   }
 
   /** Returns whether the node runs and is not paused. */
@@ -146,7 +166,7 @@ final class ClusterNode implements AutoCloseable {
   private Process running() {
     Process current = process;
     if (current == null) {
-      throw new IllegalStateException(name + " was never started");
+      throw new IllegalStateException(name + " has no process");
     }
     return current;
   }
@@ -154,6 +174,11 @@ final class ClusterNode implements AutoCloseable {
   /** Kills the node with SIGKILL, and waits for its end. */
   void kill() throws IOException {
     note("kill");
+    InProcessNode node = local;
+    if (node != null) {
+      node.close();
+      return;
+    }
     Process current = running();
     current.destroyForcibly();
     await(current);
@@ -236,8 +261,15 @@ final class ClusterNode implements AutoCloseable {
 
   /** Returns the output of all the node's processes. */
   String log() {
+    if (inProcess) {
+      throw new IllegalStateException(name + " has no log of its own");
+    }
+    return read(log);
+  }
+
+  private static String read(Path file) {
     try {
-      return Files.exists(log) ? Files.readString(log) : "";
+      return Files.exists(file) ? Files.readString(file) : "";
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -263,9 +295,10 @@ final class ClusterNode implements AutoCloseable {
 
   /** Returns the end of the node's output, for messages. */
   String logTail() {
-    List<String> lines = log().lines().toList();
+    Path file = inProcess ? InProcessServer.LOG : log;
+    List<String> lines = read(file).lines().toList();
     return "--- "
-        + log
+        + file
         + ", its end:\n"
         + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
   }
@@ -273,7 +306,7 @@ final class ClusterNode implements AutoCloseable {
   /** Kills the node's process if it runs. */
   @Override
   public void close() throws IOException {
-    if (process != null && isRunning()) {
+    if (isRunning()) {
       kill();
     }
   }

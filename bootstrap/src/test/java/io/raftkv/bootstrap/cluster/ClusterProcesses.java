@@ -36,6 +36,7 @@ final class ClusterProcesses implements AutoCloseable {
   private final String scheme;
   private final HttpClient http;
   private final List<ClusterNode> nodes = new ArrayList<>();
+  private boolean inProcess;
 
   /**
    * Creates a cluster without nodes.
@@ -59,6 +60,11 @@ final class ClusterProcesses implements AutoCloseable {
     this.flags = List.of(flags);
   }
 
+  /** Sets whether the nodes that are added from now on run in the JVM of the tests. */
+  void inProcess(boolean here) {
+    inProcess = here;
+  }
+
   /** Adds a node without starting it. The first node is called n1. */
   ClusterNode add() throws IOException {
     return add("n" + (nodes.size() + 1));
@@ -66,7 +72,7 @@ final class ClusterProcesses implements AutoCloseable {
 
   /** Adds a node with this name without starting it. */
   ClusterNode add(String name) throws IOException {
-    ClusterNode node = new ClusterNode(name, network.place(), folder, http, scheme);
+    ClusterNode node = new ClusterNode(name, network.place(), folder, http, scheme, inProcess);
     nodes.add(node);
     return node;
   }

@@ -32,7 +32,18 @@ final class Clusters
   private final List<ClusterProcesses> clusters = new ArrayList<>();
   private boolean ofClass;
   private boolean failed;
+  private boolean inProcess;
   private String name = "";
+
+  /**
+   * Returns clusters whose nodes run in the JVM of the tests, and start much faster. A killed node
+   * breaks its connections but closes its files, so tests of recovery need processes.
+   */
+  static Clusters inProcess() {
+    Clusters created = new Clusters();
+    created.inProcess = true;
+    return created;
+  }
 
   /** Creates a cluster with this number of nodes on loopback, and waits until all are ready. */
   ClusterProcesses form(int nodes, String... flags) throws IOException {
@@ -52,6 +63,7 @@ final class Clusters
     Path folder = Path.of("target", "clusters", name + "-" + (clusters.size() + 1));
     ClusterNode.delete(folder.toAbsolutePath());
     ClusterProcesses cluster = new ClusterProcesses(network, folder.toAbsolutePath(), tls, flags);
+    cluster.inProcess(inProcess);
     clusters.add(cluster);
     return cluster;
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class EtcdNodesIT {
   private static final int ROUNDS = 60;
 
-  @RegisterExtension static final Clusters CLUSTERS = new Clusters();
+  @RegisterExtension static final Clusters CLUSTERS = Clusters.inProcess();
   private static final List<NodeClient> NODES = new ArrayList<>();
 
   @BeforeAll

@@ -30,7 +30,7 @@ final class EtcdctlIT {
   private static final Pattern FIRST = Pattern.compile("^first$");
   private static final Pattern SECOND = Pattern.compile("^second$");
 
-  @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension final Clusters clusters = Clusters.inProcess();
   @TempDir Path folder;
 
   @BeforeEach

@@ -44,7 +44,7 @@ final class JetcdIT {
   private static final ByteSequence LOCK = bytes("job");
   private static final ByteSequence ELECTION = bytes("chair");
 
-  @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension final Clusters clusters = Clusters.inProcess();
   @TempDir Path folder;
 
   private final Queue<String> written = new ConcurrentLinkedQueue<>();

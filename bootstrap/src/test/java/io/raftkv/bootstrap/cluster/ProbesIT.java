@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * cluster.
  */
 final class ProbesIT {
-  @RegisterExtension static final Clusters CLUSTERS = new Clusters();
+  @RegisterExtension static final Clusters CLUSTERS = Clusters.inProcess();
   private static ClusterProcesses servers;
   private static ClusterNode one;
   private static ClusterNode other;

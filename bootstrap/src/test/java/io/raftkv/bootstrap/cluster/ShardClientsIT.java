@@ -27,7 +27,7 @@ final class ShardClientsIT {
   private static final Duration PATIENCE = ShardAdmin.CHANGE;
   private static final List<String> KEYS = List.of("a", "m/a", "m/z");
 
-  @RegisterExtension static final Clusters CLUSTERS = new Clusters();
+  @RegisterExtension static final Clusters CLUSTERS = Clusters.inProcess();
 
   private final List<String> written = new ArrayList<>();
 

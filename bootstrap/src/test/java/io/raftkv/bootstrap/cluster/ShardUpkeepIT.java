@@ -16,7 +16,7 @@ final class ShardUpkeepIT {
   private static final Duration CHANGE = Duration.ofSeconds(90);
   private static final String VALUE = "v".repeat(10_000);
 
-  @RegisterExtension final Clusters clusters = new Clusters();
+  @RegisterExtension final Clusters clusters = Clusters.inProcess();
 
   @Test
   void aShardComesByItselfAndOutlivesItsNode() throws IOException {

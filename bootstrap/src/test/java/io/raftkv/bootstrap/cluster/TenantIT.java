@@ -26,7 +26,7 @@ final class TenantIT {
   private static final String PASSWORD = "password-of-acme";
   private static final String KEY = "{\"key\":\"aw==\"}"; // k
 
-  @RegisterExtension static final Clusters CLUSTERS = new Clusters();
+  @RegisterExtension static final Clusters CLUSTERS = Clusters.inProcess();
 
   private final HttpClient http = NodeClient.connections();
 
