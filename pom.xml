@@ -35,6 +35,7 @@
     <module>bootstrap/config</module>
     <module>bootstrap/tools</module>
     <module>bootstrap</module>
+    <module>bootstrap/embedded</module>
     <module>benchmarks</module>
     <module>deploy/operator</module>
     <module>deploy/operator/tests</module>

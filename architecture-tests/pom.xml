@@ -20,7 +20,11 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-benchmarks</artifactId></dependency>
-    <!-- OperatorWallsTest reads this module's classes, so they must be built first. -->
+    <!-- The tests read the classes of these modules, so they must be built first. -->
+    <dependency>
+      <groupId>io.raftkv</groupId><artifactId>raftkv-embedded</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <dependency>
       <groupId>io.raftkv</groupId><artifactId>raftkv-operator</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>

@@ -40,6 +40,7 @@ final class House {
           "bootstrap/access",
           "bootstrap/config",
           "bootstrap/tools",
+          "bootstrap/embedded",
           "testkit",
           "benchmarks");
 

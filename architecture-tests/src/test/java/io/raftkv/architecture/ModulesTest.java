@@ -38,6 +38,7 @@ final class ModulesTest {
           Map.entry("client", Set.of("protocol")),
           Map.entry("client.testing", Set.of("client", "protocol")),
           Map.entry("client.cli", Set.of("client", "protocol.etcd")),
+          Map.entry("embedded", Set.of("bootstrap", "client")),
           Map.entry("testkit", Set.of("application")),
           Map.entry("bootstrap.access", Set.of("application")),
           Map.entry(

@@ -139,6 +139,7 @@ final class WallsTest {
             "io.raftkv.adapters.raft..",
             "io.raftkv.bootstrap..",
             "io.raftkv.client..",
+            "io.raftkv.embedded..",
             "io.raftkv.testkit..",
             "io.raftkv.benchmarks..") // benchmarks create the folders that they measure
         .and()
