@@ -18,9 +18,13 @@
 
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-protocol</artifactId></dependency>
+    <!-- Gives programs without a BOM the newest runtime, and not that of the protocol's generator. -->
+    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
     <!-- The transport to the fake server of client/testing, which brings it. -->
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId><optional>true</optional></dependency>
+    <!-- Only for MicrometerObserver. A program that uses it has Micrometer already. -->
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><scope>provided</scope></dependency>
   </dependencies>
 
   <build>

@@ -13,6 +13,12 @@
   <properties>
     <!-- The oldest Java on which programs can use the client. -->
     <maven.compiler.release>17</maven.compiler.release>
+    <!--
+      The oldest Protobuf that a framework's BOM forces on the client; .ci/frameworks checks them. Generated code must
+      not be newer than its runtime, and that of 3.25 is supported on 4.x. The module is also compiled against this
+      version, or it would call methods of 4.x. All other modules, and so the server, have the newest runtime.
+    -->
+    <protobuf.version>3.25.8</protobuf.version>
   </properties>
 
   <dependencies>
