@@ -19,6 +19,7 @@
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-inprocess</artifactId></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -21,6 +21,10 @@ public final class Program {
 
   /** Uses the servers with these addresses. */
   public static void main(String[] endpoints) throws Exception {
+    // Frameworks reflect on these classes, which fails if a signature names a missing library.
+    RaftKvClient.class.getDeclaredMethods();
+    RaftKvClient.builder().getClass().getDeclaredMethods();
+    RaftKvClient.builder().getClass().getDeclaredFields();
     try (RaftKvClient client = RaftKvClient.connect(endpoints)) {
       use(client);
     }

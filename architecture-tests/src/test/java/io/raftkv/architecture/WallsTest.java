@@ -88,7 +88,7 @@ final class WallsTest {
     onlyOneUses("io.raftkv.adapters.raft..", "org.apache.ratis..");
     onlyOneUses("io.raftkv.adapters.http..", "io.undertow..", "org.xnio..");
     onlyOneUses("io.raftkv.adapters.backup..", "com.exceptionfactory..");
-    onlyOneUses("io.raftkv.bootstrap..", "dagger..", "io.micrometer..", "org.yaml..");
+    onlyOneUses("io.raftkv.bootstrap..", "dagger..", "org.yaml..");
     onlyOneUses("io.raftkv.bootstrap.access..", "com.auth0..", "io.github.bucket4j..");
     onlyTheseUse("me.tongfei..", "io.raftkv.bootstrap.tools..", "io.raftkv.client.cli..");
     onlyOneUses("io.raftkv.bootstrap.tls..", "nl.altindag..");
@@ -105,6 +105,7 @@ final class WallsTest {
         "io.raftkv.protocol..",
         "io.raftkv.client..",
         "io.raftkv.benchmarks..");
+    onlyTheseUse("io.micrometer..", "io.raftkv.bootstrap..", "io.raftkv.client.micrometer..");
     onlyTheseUse("org.bouncycastle..", access, "io.raftkv.testkit.tls..");
   }
 

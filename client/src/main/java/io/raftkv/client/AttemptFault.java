@@ -114,6 +114,9 @@ record AttemptFault(
   }
 
   private static String code(Status status, boolean sent, boolean answering) {
+    if (status.getCause() instanceof InterceptedCall.Failure) {
+      return RaftKvException.INTERCEPTOR_FAILED;
+    }
     return switch (status.getCode()) {
       case UNAVAILABLE -> sent ? RaftKvException.CONNECTION_LOST : RaftKvException.UNREACHABLE;
       case INTERNAL, UNKNOWN, CANCELLED ->

@@ -66,6 +66,9 @@ final class Channels {
         name.startsWith(IN_PROCESS)
             ? InProcess.channel(name.substring(IN_PROCESS.length()))
             : toServer(settings, name, credentials);
+    if (!settings.interceptors().isEmpty()) {
+      builder.intercept(new Interceptors(settings.interceptors(), executor));
+    }
     return builder
         .disableRetry() // the client has its own
         .executor(executor)

@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import io.grpc.ClientInterceptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -20,4 +21,6 @@ record ClientSettings(
     Duration keepAlive,
     String name,
     boolean directRouting,
-    @Nullable Executor executor) {}
+    @Nullable Executor executor,
+    List<ClientInterceptor> interceptors,
+    @Nullable ClientObserver observer) {}

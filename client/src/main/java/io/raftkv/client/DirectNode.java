@@ -22,7 +22,7 @@ final class DirectNode {
   private static final int DOUBLINGS_MAX = 5;
 
   /** The standard health check. Only the headers of its answer matter. */
-  private static final MethodDescriptor<Empty, Empty> CHECK =
+  static final MethodDescriptor<Empty, Empty> CHECK =
       MethodDescriptor.newBuilder(
               ProtoUtils.marshaller(Empty.getDefaultInstance()),
               ProtoUtils.marshaller(Empty.getDefaultInstance()))

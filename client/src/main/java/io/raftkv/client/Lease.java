@@ -202,7 +202,10 @@ public final class Lease implements AutoCloseable {
 
   private void lose(RaftKvException why) {
     end();
-    lost.complete(why); // does nothing if the lease was closed
+    // The future is cancelled if the lease was closed.
+    if (lost.complete(why) && !core.isClosed()) {
+      Observation.tell(core.settings().observer(), observer -> observer.leaseLost(why));
+    }
   }
 
   /** Ends the renewals. Returns whether the lease was alive. */

@@ -1,5 +1,6 @@
 package io.raftkv.client;
 
+import io.grpc.ClientInterceptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +31,8 @@ public final class RaftKvClientBuilder {
 
   private final List<String> endpoints = new ArrayList<>();
   private final List<Credentials> credentials = new ArrayList<>();
+  private final List<ClientInterceptor> interceptors = new ArrayList<>();
+  private @Nullable ClientObserver observer;
   private @Nullable TlsOptions tls;
   private Duration deadline = Duration.ofSeconds(10);
   private RetryPolicy retry = RetryPolicy.DEFAULT;
@@ -165,6 +168,21 @@ public final class RaftKvClientBuilder {
   }
 
   /**
+   * Adds gRPC interceptors, which see each attempt of a call and each stream of a watch. The first
+   * one is the outermost. If one throws, the call fails with {@code interceptor_failed}.
+   */
+  public RaftKvClientBuilder interceptors(ClientInterceptor... added) {
+    interceptors.addAll(List.of(added));
+    return this;
+  }
+
+  /** Sets the observer of calls, retries and lost leases, such as a {@code MicrometerObserver}. */
+  public RaftKvClientBuilder observer(ClientObserver receiver) {
+    observer = receiver;
+    return this;
+  }
+
+  /**
    * Creates the client, which connects when it is first used.
    *
    * @throws IllegalArgumentException if a setting is invalid; the message begins with its name
@@ -210,7 +228,9 @@ public final class RaftKvClientBuilder {
             keepAlive,
             name,
             directRouting,
-            executor));
+            executor,
+            List.copyOf(interceptors),
+            observer));
   }
 
   private static void check(boolean holds, String setting, String message) {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * client adds these: {@value #UNREACHABLE}, {@value #CONNECTION_LOST}, {@value #DEADLINE_EXCEEDED},
  * {@value #CLOSED}, {@value #INTERRUPTED}, {@value #CANCELLED}, {@value #REQUEST_TOO_LARGE},
  * {@value #RESPONSE_TOO_LARGE}, {@value #TOO_MANY_WRITES}, {@value #CREDENTIALS_FAILED}, {@value
- * #LISTENER_FAILED}.
+ * #LISTENER_FAILED}, {@value #INTERCEPTOR_FAILED}.
  */
 public final class RaftKvException extends RuntimeException {
   /** No endpoint accepted a connection. */
@@ -50,6 +50,9 @@ public final class RaftKvException extends RuntimeException {
 
   /** The listener of a watch threw an exception. */
   public static final String LISTENER_FAILED = "listener_failed";
+
+  /** An interceptor of the program threw an exception. */
+  public static final String INTERCEPTOR_FAILED = "interceptor_failed";
 
   private static final long serialVersionUID = 1;
 

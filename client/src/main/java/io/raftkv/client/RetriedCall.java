@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   private final Duration deadline;
   private final long endsAt;
   private final Backoff backoff;
+  private final Executor callerContext;
+  private final Observation observation;
   private final WriteWindow.@Nullable Place place;
 
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
@@ -47,6 +50,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     this.deadline = deadline;
     this.endsAt = System.nanoTime() + deadline.toNanos();
     this.backoff = new Backoff(core.settings().retry());
+    this.callerContext = Interceptors.callerContext(core.settings());
+    this.observation = Observation.start(core.settings(), spec.method());
     this.place =
         spec.kind() == CallKind.WRITE ? core.window().place(spec.weight(), this::admitted) : null;
   }
@@ -178,11 +183,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       lock.unlock();
     }
     boolean last = policy.maxAttempts() == 1 || spec.kind() == CallKind.CHANGE;
-    next.begin(
-        spec.method(),
-        message,
-        headers,
-        last ? left : Math.min(left, policy.attemptTimeout().toNanos()));
+    long nanos = last ? left : Math.min(left, policy.attemptTimeout().toNanos());
+    callerContext.execute(() -> next.begin(spec.method(), message, headers, nanos));
     if (others > 0 && !next.isSent()) {
       // A stopped server accepts connections, but never a request. Leave time for the others.
       long share = Math.min(left / (others + 1), policy.attemptTimeout().toNanos());
@@ -223,7 +225,12 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
       abandon("internal", "the server's answer cannot be read: " + unreadable);
       return;
     }
+    succeed(value);
+  }
+
+  private void succeed(T value) {
     if (end()) {
+      observation.ended(null);
       complete(value);
     }
   }
@@ -231,9 +238,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   private void failed(Endpoint endpoint, AttemptFault fault) {
     @Nullable T expected = spec.expected().apply(fault);
     if (expected != null) {
-      if (end()) {
-        complete(expected);
-      }
+      succeed(expected);
       return;
     }
     Duration wait;
@@ -260,7 +265,10 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     }
     if (wait == null) {
       fail(reason);
-    } else if (wait.isZero()) {
+      return;
+    }
+    observation.retried(fault.code());
+    if (wait.isZero()) {
       sendNext();
     } else {
       schedule(wait, this::sendNext);
@@ -333,8 +341,8 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   @Override
   public boolean cancel(boolean mayInterruptIfRunning) {
     boolean cancelled = super.cancel(mayInterruptIfRunning);
-    if (cancelled) {
-      end();
+    if (cancelled && end()) {
+      observation.cancelled();
     }
     return cancelled;
   }
@@ -346,42 +354,31 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
 
   /** Fails the call for a reason on the client's side. */
   void abandon(String code, String why) {
-    if (end()) {
-      completeExceptionally(
-          FaultTexts.exception(code, why, spec.kind(), isMaybeDone(), report(), null));
-    }
+    fail(code, why, null);
   }
 
   private void fail(AttemptFault fault) {
-    if (end()) {
-      boolean late =
-          fault.status() == Status.Code.DEADLINE_EXCEEDED && System.nanoTime() - endsAt >= 0;
-      String why =
-          late
-              ? "no answer came within " + text(deadline)
-              : FaultTexts.explanation(fault, spec.method());
-      String code = late ? RaftKvException.DEADLINE_EXCEEDED : fault.code();
-      completeExceptionally(
-          FaultTexts.exception(code, why, spec.kind(), isMaybeDone(), report(), fault));
+    if (fault.status() == Status.Code.DEADLINE_EXCEEDED && System.nanoTime() - endsAt >= 0) {
+      fail(RaftKvException.DEADLINE_EXCEEDED, "no answer came within " + text(deadline), fault);
+    } else {
+      fail(fault.code(), FaultTexts.explanation(fault, spec.method()), fault);
     }
   }
 
-  private boolean isMaybeDone() {
+  private void fail(String code, String why, @Nullable AttemptFault last) {
+    if (!end()) {
+      return;
+    }
+    RaftKvException failure;
     lock.lock();
     try {
-      return maybeDone;
+      FaultTexts.Report report = new FaultTexts.Report(attempts, faults.all(), requestId);
+      failure = FaultTexts.exception(code, why, spec.kind(), maybeDone, report, last);
     } finally {
       lock.unlock();
     }
-  }
-
-  private FaultTexts.Report report() {
-    lock.lock();
-    try {
-      return new FaultTexts.Report(attempts, faults.all(), requestId);
-    } finally {
-      lock.unlock();
-    }
+    observation.ended(failure);
+    completeExceptionally(failure);
   }
 
   private static String text(Duration time) {

@@ -2,6 +2,7 @@ package io.raftkv.client;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.WatchRequest;
 import io.raftkv.protocol.v1.WatchResponse;
 import java.time.Duration;
@@ -27,6 +28,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
   private final CompletableFuture<Long> opened = new CompletableFuture<>();
   private final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
   private final Backoff backoff;
+  private final Observation observation;
 
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
   private final WatchPosition position;
@@ -46,6 +48,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     this.query = query;
     this.sink = sink;
     this.backoff = new Backoff(core.settings().retry());
+    this.observation = Observation.start(core.settings(), KVGrpc.getWatchMethod());
     this.position = new WatchPosition(query);
   }
 
@@ -99,6 +102,11 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
 
   private void connectAfter(Duration pause) {
     var unused = core.threads().after(pause, this::connect);
+  }
+
+  private void reconnect(AttemptFault fault, Duration pause) {
+    observation.retried(fault.code());
+    connectAfter(pause);
   }
 
   /** Returns whether the login failed only because no server could answer it. */
@@ -280,10 +288,10 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     if (lossToReport) {
       reportLoss(fault, pause);
     } else if (compacted) { // the initial keys are gone before all were read: start again
-      connectAfter(pause);
+      reconnect(fault, pause);
     } else if (retriable) {
       core.endpoints().failed(from.endpoint());
-      connectAfter(pause);
+      reconnect(fault, pause);
     } else {
       end(serverFault(fault));
     }
@@ -312,7 +320,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
             lock.unlock();
           }
           if (query.isRestarting()) {
-            connectAfter(pause);
+            reconnect(fault, pause);
           } else {
             end(serverFault(fault));
           }
@@ -355,6 +363,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
       last.cancel();
     }
     core.unregister(this);
+    observation.ended(fault);
     if (fault == null) {
       opened.cancel(false);
       done.complete(null);

@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -101,8 +103,12 @@ final class DirectRoutingTest {
     GrpcEndpoint node = open(server);
     int port = node.address().getPort();
     advertise(RealServer.name(node));
-    try (RaftKvClient client = client().build()) {
+    Set<String> intercepted = ConcurrentHashMap.newKeySet();
+    try (RaftKvClient client =
+        client().interceptors(new InterceptorsTest.Steps(intercepted::add)).build()) {
       writeUntil(client, () -> wasCalled(port, "Put"));
+      assertTrue(intercepted.contains("Put"));
+      assertFalse(intercepted.contains("Check"), "an interceptor may add credentials");
       assertFalse(client.delete("a").existed() || client.delete("p").existed());
       RealServer.stop(endpoints.removeFirst());
       writeUntil(client, () -> true);

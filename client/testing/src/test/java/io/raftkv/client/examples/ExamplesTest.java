@@ -31,7 +31,10 @@ final class ExamplesTest {
     String source =
         normalised(
             Files.readString(
-                module.resolve("src/test/java/io/raftkv/client/examples/Examples.java")));
+                    module.resolve("src/test/java/io/raftkv/client/examples/Examples.java"))
+                + Files.readString(
+                    module.resolve("src/test/java/io/raftkv/client/MetricsTest.java"))
+                + Files.readString(module.resolve("../../.ci/programs/Traced.java")));
     Matcher blocks = BLOCK.matcher(Files.readString(module.resolve("../../docs/java-client.md")));
     int count = 0;
     while (blocks.find()) {
