@@ -1,5 +1,5 @@
 # The commands for users and developers of RaftKV. Each target calls Maven or a script.
-MVN ?= mvn -B -ntp
+MVN ?= $(if $(shell command -v mvn),mvn,./mvnw) -B -ntp
 REPORT ?= target/benchmarks.md
 DOCS ?=
 VERSION = $(shell sed -n 's|.*<version>\(.*\)</version>.*|\1|p' pom.xml | head -1)

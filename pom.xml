@@ -55,13 +55,15 @@
     <maven.test.skip>false</maven.test.skip>
     <skipTests>${maven.test.skip}</skipTests>
     <skipITs>${skipTests}</skipITs>
-    <failsafe.includesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.includesFile>
+    <!-- JaCoCo sets this to its agent. -->
+    <coverage.jvm/>
     <!-- The flags that mvn -Prun passes to the server. -->
     <raftkv.flags></raftkv.flags>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-24T00:00:00Z</project.build.outputTimestamp>
     <build.fork>true</build.fork>
     <build.toolchain>Never</build.toolchain>
+    <build.java>java</build.java>
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- Libraries. Versions are the newest stable ones on Maven Central, unless a comment gives a reason. -->
@@ -278,14 +280,14 @@
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${brief.jvm} ${mocks.jvm}</argLine>
+            <argLine>@{coverage.jvm} ${brief.jvm} ${mocks.jvm}</argLine>
             <!-- A test that hangs fails after this time and reports where it hangs. -->
             <systemPropertyVariables><junit.jupiter.execution.timeout.default>180s</junit.jupiter.execution.timeout.default><junit.jupiter.execution.timeout.thread.mode.default>SEPARATE_THREAD</junit.jupiter.execution.timeout.thread.mode.default></systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version>
           <configuration>
-            <argLine>${brief.jvm}</argLine>
+            <argLine>@{coverage.jvm} ${brief.jvm}</argLine>
             <systemPropertyVariables><junit.jupiter.execution.timeout.default>300s</junit.jupiter.execution.timeout.default></systemPropertyVariables>
           </configuration>
           <executions>
@@ -454,12 +456,9 @@
     <profile>
       <id>one-jvm</id>
       <activation><jdk>[25,)</jdk></activation>
-      <properties><build.fork>false</build.fork><build.toolchain>IfMatch</build.toolchain></properties>
+      <properties><build.fork>false</build.fork><build.toolchain>IfMatch</build.toolchain><build.java>${java.home}/bin/java</build.java></properties>
     </profile>
-    <!--
-      mvn -Prun builds the server and runs it. Start.java does both, while this Maven waits in the root project. The
-      profile of the same name in bootstrap reports a failure.
-    -->
+    <!-- mvn -Prun builds the server and runs it. Start.java does both, while this Maven waits in the root project. -->
     <profile>
       <id>run</id>
       <properties><maven.test.skip>true</maven.test.skip><build.toolchain>Never</build.toolchain></properties>
@@ -482,6 +481,27 @@
                   <inheritIo>true</inheritIo>
                   <!-- An end by SIGINT, SIGKILL or SIGTERM is no failed build. -->
                   <successCodes><successCode>0</successCode><successCode>130</successCode><successCode>137</successCode><successCode>143</successCode></successCodes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Fails if Start.java says so. An exit code would fail the plugin above with a stack trace. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>3.2.0</version>
+            <executions>
+              <execution>
+                <id>ended</id>
+                <inherited>false</inherited>
+                <phase>validate</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <fail message="RaftKV was not built, or ended with an error. The lines above say why.">
+                      <condition><available file="${project.build.directory}/run-failed"/></condition>
+                    </fail>
+                  </target>
                 </configuration>
               </execution>
             </executions>
@@ -533,7 +553,7 @@
     </profile>
     <!--
       The compiler does not look at a source again whose class is up to date. So a build without linters marks its
-      results, and the next build with linters deletes them.
+      results, and the next build with linters deletes their classes.
     -->
     <profile>
       <id>mark-unlinted</id>
@@ -560,7 +580,7 @@
     </profile>
     <profile>
       <id>delete-unlinted</id>
-      <activation><file><exists>target/unlinted</exists></file></activation>
+      <activation><file><exists>target/unlinted/pom.xml</exists></file></activation>
       <build>
         <plugins>
           <plugin>
@@ -571,24 +591,37 @@
                 <id>delete-unlinted</id>
                 <phase>initialize</phase>
                 <goals><goal>clean</goal></goals>
-                <configuration><skip>${maven.test.skip}</skip></configuration>
+                <configuration>
+                  <skip>${maven.test.skip}</skip>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}</directory>
+                      <includes><include>*classes/io/raftkv/**/*.class</include><include>unlinted/**</include></includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
               </execution>
             </executions>
           </plugin>
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>core</id>
+      <activation><property><name>!raftkv.rest</name></property></activation>
+      <properties><failsafe.includesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.includesFile></properties>
+    </profile>
     <!-- What mvn verify leaves out. .ci/rest runs this, once it has installed what the tests need. -->
     <profile>
       <id>rest</id>
       <activation><property><name>raftkv.rest</name></property></activation>
       <properties>
-        <failsafe.includesFile/>
         <failsafe.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.excludesFile>
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <!-- The unit tests that skip themselves without root, a program or a download. -->
-        <test>AlertRulesTest,AuditTrailTest,DashboardsTest,DeployedFilesTest,PublishedHistoriesTest</test>
+        <test>AlertRulesTest,AuditTrailTest,DashboardsTest,DeployedFilesTest,Java17Test,PublishedHistoriesTest</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
@@ -625,7 +658,7 @@
             <artifactId>jacoco-maven-plugin</artifactId>
             <version>0.8.15</version>
             <executions>
-              <execution><id>agent</id><goals><goal>prepare-agent</goal></goals></execution>
+              <execution><id>agent</id><goals><goal>prepare-agent</goal></goals><configuration><propertyName>coverage.jvm</propertyName></configuration></execution>
               <execution><id>report</id><phase>verify</phase><goals><goal>report</goal></goals></execution>
             </executions>
           </plugin>

@@ -49,7 +49,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${brief.jvm} --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.grpc,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.grpc,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.grpc,ALL-UNNAMED</argLine>
+          <argLine>@{coverage.jvm} ${brief.jvm} --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.grpc,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.grpc,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.grpc,ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -46,7 +46,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${brief.jvm} --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.http,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.http,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.http,ALL-UNNAMED</argLine>
+          <argLine>@{coverage.jvm} ${brief.jvm} --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.http,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.http,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.http,ALL-UNNAMED</argLine>
           <!--
             Tests run one after the other, except that tests which wait for slow clients run at the same time as
             another test.

@@ -90,7 +90,7 @@
             <goals><goal>exec</goal></goals>
             <configuration>
               <skip>${raftkv.report.skip}</skip>
-              <executable>java</executable>
+              <executable>${build.java}</executable>
               <arguments>
                 <argument>-Dmaven.java=${java.specification.version}</argument>
                 <argument>-cp</argument><argument>${project.build.testOutputDirectory}</argument>

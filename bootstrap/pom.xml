@@ -136,7 +136,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${brief.jvm} --add-reads ${test.reads}</argLine>
+          <argLine>@{coverage.jvm} ${brief.jvm} --add-reads ${test.reads}</argLine>
           <!-- The same parallelism as for failsafe below. -->
           <systemPropertyVariables>
             <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
@@ -158,7 +158,7 @@
             <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
           </systemPropertyVariables>
           <!-- For tests that call the service of the first gRPC clients. -->
-          <argLine>${brief.jvm} --add-reads ${test.reads},io.raftkv.protocol</argLine>
+          <argLine>@{coverage.jvm} ${brief.jvm} --add-reads ${test.reads},io.raftkv.protocol</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -307,32 +307,6 @@
                   <rerunFailingTestsCount>1</rerunFailingTestsCount>
                   <!-- A class may have tests in both executions, so each execution writes its own report. -->
                   <reportNameSuffix>may-run-again</reportNameSuffix>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- Fails mvn -Prun, without a stack trace, if Start.java says so. -->
-    <profile>
-      <id>run</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-enforcer-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>run</id>
-                <goals><goal>enforce</goal></goals>
-                <configuration>
-                  <rules>
-                    <requireFilesDontExist>
-                      <files><file>${maven.multiModuleProjectDirectory}/target/run-failed</file></files>
-                      <message>RaftKV was not built, or ended with an error. The lines above say why.</message>
-                    </requireFilesDontExist>
-                  </rules>
                 </configuration>
               </execution>
             </executions>

@@ -45,7 +45,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${brief.jvm} --add-modules java.net.http --add-reads io.raftkv.adapters.grpc.etcd=java.net.http --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED</argLine>
+          <argLine>@{coverage.jvm} ${brief.jvm} --add-modules java.net.http --add-reads io.raftkv.adapters.grpc.etcd=java.net.http --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
     </plugins>

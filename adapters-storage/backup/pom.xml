@@ -48,7 +48,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>
-            ${brief.jvm} ${mocks.jvm} --add-modules jdk.httpserver --add-reads io.raftkv.adapters.backup=jdk.httpserver
+            @{coverage.jvm} ${brief.jvm} ${mocks.jvm} --add-modules jdk.httpserver --add-reads io.raftkv.adapters.backup=jdk.httpserver
           </argLine>
           <environmentVariables><AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED></environmentVariables>
         </configuration>

@@ -42,7 +42,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>
-            ${brief.jvm} --add-modules jdk.httpserver --add-reads io.raftkv.adapters.keys=jdk.httpserver
+            @{coverage.jvm} ${brief.jvm} --add-modules jdk.httpserver --add-reads io.raftkv.adapters.keys=jdk.httpserver
           </argLine>
           <environmentVariables><AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED></environmentVariables>
         </configuration>

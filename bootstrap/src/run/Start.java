@@ -35,8 +35,10 @@ final class Start {
   /** Fails the outer Maven. An exit code would do that, too, but with a stack trace. */
   private static final Path FAILED = ROOT.resolve("target/run-failed");
 
+  private static final int KILLED = 137;
+
   /** The exit codes after an orderly end, SIGINT, SIGKILL and SIGTERM. */
-  private static final Set<Integer> ENDED = Set.of(0, 130, 137, 143);
+  private static final Set<Integer> ENDED = Set.of(0, 130, KILLED, 143);
 
   private static final Pattern STEP =
       Pattern.compile("\\[INFO] Building (.*?) \\S+ +\\[\\d+/(\\d+)]");
@@ -83,6 +85,8 @@ final class Start {
     if (code == 0) {
       Files.writeString(BUILT_FROM, sources);
       say("built");
+    } else if (code == KILLED) {
+      System.err.println("The build was killed, perhaps for lack of memory.");
     } else if (ENDED.contains(code)) {
       System.exit(code);
     } else {
@@ -134,7 +138,7 @@ final class Start {
     command.add(ROOT + "/bootstrap/target/dist/raftkv-" + version + "/bin/kvstore");
     command.addAll(List.of(flags));
     int code = launch(new ProcessBuilder(command).inheritIO()).waitFor();
-    if (code == 137) {
+    if (code == KILLED) {
       System.err.println("The server was killed.");
     }
     return code;

@@ -54,7 +54,7 @@
           <!-- These take half an hour. make test-operator runs them. -->
           <excludes><exclude>**/OperatorRecoveryIT.java</exclude><exclude>**/OperatorScenariosIT.java</exclude></excludes>
           <!-- Native access lets the tests open sockets in their network namespaces. -->
-          <argLine>${brief.jvm} --enable-native-access=ALL-UNNAMED</argLine>
+          <argLine>@{coverage.jvm} ${brief.jvm} --enable-native-access=ALL-UNNAMED</argLine>
           <systemPropertyVariables>
             <junit.jupiter.execution.timeout.default>20m</junit.jupiter.execution.timeout.default>
             <raftkv.root>${maven.multiModuleProjectDirectory}</raftkv.root>
