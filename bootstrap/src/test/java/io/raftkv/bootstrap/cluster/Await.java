@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Polls with a deadline. */
-final class Await {
+public final class Await {
   private static final long SHORTEST = Duration.ofMillis(10).toNanos();
   private static final long LONGEST = Duration.ofMillis(100).toNanos();
 
@@ -14,14 +14,14 @@ final class Await {
 
   /** Looks for a value that may not exist yet. */
   @FunctionalInterface
-  interface Probe<T> {
+  public interface Probe<T> {
     /** Returns the value. Until the value exists, returns null or throws an {@link IOException}. */
     @Nullable T look() throws IOException;
   }
 
   /** Checks a condition. */
   @FunctionalInterface
-  interface Condition {
+  public interface Condition {
     /**
      * Returns whether the condition holds. An {@link IOException} means that it does not hold yet.
      */
@@ -34,7 +34,7 @@ final class Await {
    * @param what the expected value, for the error message
    * @throws AssertionError if the probe returns no value in time
    */
-  static <T> T value(Duration patience, String what, Probe<T> probe) {
+  public static <T> T value(Duration patience, String what, Probe<T> probe) {
     long begun = System.nanoTime();
     long deadline = begun + patience.toNanos();
     IOException last = null;
@@ -60,7 +60,7 @@ final class Await {
    *
    * @throws AssertionError if the condition does not hold in time
    */
-  static void until(Duration patience, String what, Condition condition) {
+  public static void until(Duration patience, String what, Condition condition) {
     value(patience, what, () -> condition.holds() ? Boolean.TRUE : null);
   }
 
