@@ -12,9 +12,7 @@ final class GuardedProcess {
   private static final Duration SHORT_POLL = Duration.ofMillis(50);
   private static final Duration LONG_POLL = Duration.ofMillis(500);
   private static final int POLLS_BEFORE_HINT = 20;
-
-  /** The time before the end of a lease at which processes are killed. It covers a short poll. */
-  private static final Duration KILL_NOTICE = Duration.ofMillis(150);
+  private static final Duration KILL_NOTICE_MAX = Duration.ofMillis(500);
 
   private final KvCli cli;
   private final Duration grace;
@@ -39,7 +37,12 @@ final class GuardedProcess {
 
   /** Returns how long before the end of the lease the processes are asked to end. */
   Duration notice(LeaseKeeper lease) {
-    return Collections.min(List.of(grace.plus(KILL_NOTICE), lease.interval()));
+    return Collections.min(List.of(grace.plus(killNotice(lease)), lease.interval()));
+  }
+
+  /** Returns how long before the end of the lease they are killed. A busy machine needs a while. */
+  private static Duration killNotice(LeaseKeeper lease) {
+    return Collections.min(List.of(KILL_NOTICE_MAX, lease.interval().dividedBy(2)));
   }
 
   /**
@@ -123,7 +126,8 @@ final class GuardedProcess {
     }
 
     private boolean isLeaseOver() {
-      return endsBeforeLease && isLockLost && contention.lease().left().compareTo(KILL_NOTICE) <= 0;
+      LeaseKeeper lease = contention.lease();
+      return endsBeforeLease && isLockLost && lease.left().compareTo(killNotice(lease)) <= 0;
     }
 
     /** Returns whether the grace has passed since the first call. */
