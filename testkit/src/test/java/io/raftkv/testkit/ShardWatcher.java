@@ -36,6 +36,7 @@ final class ShardWatcher {
   volatile @Nullable ResumeToken token;
   volatile long revision;
   volatile WatchSignal.@Nullable Ended ended;
+  volatile boolean takesOneChange; // and then waits for setReady
   private volatile boolean ready = true;
   private volatile @Nullable Connection connection;
 
@@ -116,6 +117,9 @@ final class ShardWatcher {
       case WatchSignal.Progress progress -> revision = progress.revision();
       case WatchSignal.Ended why -> ended = why;
       case WatchSignal.Changed changed -> {
+        if (takesOneChange) {
+          ready = false;
+        }
         revision = changed.of().revision();
         for (KeyChange change : changed.shown()) {
           changes.add(

@@ -299,6 +299,22 @@ final class ShardWatchesTest extends ShardsTestCase {
   }
 
   @Test
+  void aBusyGroupDoesNotStarveTheLargeChangesOfAnother() throws Exception {
+    var _ = split();
+    ShardWatcher slow = new ShardWatcher(KeyRange.ALL).begin(distant);
+    slow.takesOneChange = true;
+    slow.setReady(false);
+    List.of("a", "b", "c", "m/1").forEach(key -> write(key, "x".repeat(100_000)));
+    for (int turn = 1; fetchedBytes.get() == 0; turn++) {
+      assertTrue(turn < 200, "the large change is never fetched");
+      int taken = turn;
+      write("a", "1");
+      slow.setReady(true);
+      await("a change", () -> slow.changes.size() >= taken);
+    }
+  }
+
+  @Test
   void rightsCountWhenAChangeIsPassedOn() throws Exception {
     var _ = split(range("m", "p"));
     AtomicReference<WatchPermit.Verdict> verdict =

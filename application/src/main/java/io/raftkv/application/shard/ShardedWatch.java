@@ -330,6 +330,7 @@ final class ShardedWatch implements Watch, Executor {
 
   /** Passes on waiting notes. The groups take turns, so that a busy one starves no other. */
   private void drain() {
+    stays.forEach(WatchedStay::ready); // large changes are fetched only while the watcher is ready
     Collections.rotate(stays, 1);
     List<WatchedStay> busy = new ArrayList<>(stays);
     while (!busy.isEmpty()) {
