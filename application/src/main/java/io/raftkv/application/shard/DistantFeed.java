@@ -27,6 +27,7 @@ final class DistantFeed implements Feed, FetchBudget.Holder {
   private final Reader reader;
   private final List<Note.Piece> pieces = new ArrayList<>();
   private long backlogBytes; // of the notes that the host has announced
+  private boolean isListing;
   private boolean hasMemory;
   private boolean fetching; // or waiting for memory
   private boolean ended;
@@ -39,6 +40,7 @@ final class DistantFeed implements Feed, FetchBudget.Holder {
   }
 
   void open(WatchQuery query, boolean needsAll) {
+    isListing = query.initial();
     fetch(new WatchVisit.Open(id, query, needsAll));
   }
 
@@ -77,6 +79,10 @@ final class DistantFeed implements Feed, FetchBudget.Holder {
             new Note.Told(
                 new WatchSignal.Changed(new Changes(revision, index, term, atMillis, all), shown)));
       }
+      case Note.Told(WatchSignal.Initial part) -> {
+        isListing = !part.last();
+        reader.take(note);
+      }
       default -> reader.take(note);
     }
   }
@@ -95,11 +101,11 @@ final class DistantFeed implements Feed, FetchBudget.Holder {
     }
     hasMemory = false;
     whole.fetches.release(this);
-    if (backlogBytes > 0) {
+    if (backlogBytes == 0) {
+      fetch(new WatchVisit.Listen(id, WatchVisit.Listen.SMALL_BYTES));
+    } else if (isListing || !whole.isListing()) { // changes wait for the initial keys of all groups
       fetching = true;
       whole.fetches.ask(this, backlogBytes + whole.bytesPerGroup());
-    } else {
-      fetch(new WatchVisit.Listen(id, WatchVisit.Listen.SMALL_BYTES));
     }
   }
 

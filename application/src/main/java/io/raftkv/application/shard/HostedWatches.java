@@ -160,23 +160,34 @@ public final class HostedWatches {
         return;
       }
       listener = null;
-      boolean isBacklog = roomBytes == WatchVisit.Listen.SMALL_BYTES && waitingBytes > roomBytes;
+      boolean isBacklog =
+          roomBytes == WatchVisit.Listen.SMALL_BYTES
+              && waitingBytes > roomBytes
+              && !(notes.peek() instanceof Note.Came);
       waiting.complete(
           new WatchReply.Notes(isBacklog ? List.of(new Note.Backlog(waitingBytes)) : takeNotes()));
     }
 
-    /** Removes the notes that fit. Only a revision that is too large by itself is divided. */
+    /**
+     * Removes the notes that fit. Only a revision that is too large by itself is divided. An
+     * arrival of keys, and what follows the initial keys, is left for the next answer: it waits for
+     * other groups, and must not keep the memory that they need.
+     */
     private List<Note> takeNotes() {
       int fitting = 0;
       int whole = 0; // the notes up to the last end of a revision
       long sum = 0;
       for (Note note : notes) {
         sum += bytes(note);
-        if (sum > roomBytes && fitting > 0 && !(note instanceof Note.Whole)) {
+        boolean isTooLarge = sum > roomBytes && !(note instanceof Note.Whole);
+        if (fitting > 0 && (isTooLarge || note instanceof Note.Came)) {
           break;
         }
         fitting++;
         whole = note instanceof Note.Piece ? whole : fitting;
+        if (note instanceof Note.Told(WatchSignal.Initial part) && part.last()) {
+          break;
+        }
       }
       List<Note> sent = new ArrayList<>();
       while (sent.size() < (whole > 0 ? whole : fitting)) {
