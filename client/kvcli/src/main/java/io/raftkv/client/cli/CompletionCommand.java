@@ -29,14 +29,6 @@ final class CompletionCommand implements Runnable {
   @Parameters(arity = "0..1", paramLabel = "SHELL", description = "bash or zsh; default bash")
   private Shell shell = Shell.bash;
 
-  /** The values of {@code --protocol}. */
-  static final class Protocols implements Iterable<String> {
-    @Override
-    public Iterator<String> iterator() {
-      return List.of("http", "grpc").iterator();
-    }
-  }
-
   /** The values of {@code --role}. */
   static final class Roles implements Iterable<String> {
     @Override

@@ -15,11 +15,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.ScopeType;
-import picocli.CommandLine.Spec;
-import picocli.CommandLine.Spec.Target;
 
 /** The common options on how to reach a server. Creates the clients that the options describe. */
 final class Connection {
@@ -39,68 +35,15 @@ final class Connection {
    */
   private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
-  @Spec(Target.MIXEE)
   private @Nullable CommandSpec command;
-
-  @Option(
-      names = SERVER,
-      scope = ScopeType.INHERIT,
-      paramLabel = "HOST:PORT",
-      description =
-          "servers to try in turn, separated by commas; IPv6 as in [::1]:8080; default"
-              + " localhost; default port 8080, or 9090 for grpc")
   private @Nullable String server;
-
-  @Option(
-      scope = ScopeType.INHERIT,
-      names = PROTOCOL,
-      completionCandidates = CompletionCommand.Protocols.class,
-      description = "http, or grpc for get, put, delete, list, cas, ttl and watch; default http")
   private String protocol;
-
-  @Option(
-      scope = ScopeType.INHERIT,
-      names = TIMEOUT,
-      description = "longest time to wait for an answer, such as 100ms, 30s or 1.5h; default 10s")
   private String timeout;
-
-  @Option(
-      scope = ScopeType.INHERIT,
-      names = TOKEN,
-      description = "token to authenticate with, from kvcli login")
   private @Nullable String token;
-
-  @Option(
-      scope = ScopeType.INHERIT,
-      names = API_KEY,
-      description = "API key to authenticate with; overrides --token")
   private @Nullable String apiKey;
-
-  @Option(
-      scope = ScopeType.INHERIT,
-      names = "--tls",
-      description = "use TLS; the same as https:// before each server")
   private boolean tls;
-
-  @Option(
-      names = CA_CERT,
-      scope = ScopeType.INHERIT,
-      paramLabel = "PATH",
-      description = "PEM file of the authorities to trust; default: those that Java trusts")
   private @Nullable Path caCert;
-
-  @Option(
-      scope = ScopeType.INHERIT,
-      names = CERT,
-      paramLabel = "PATH",
-      description = "PEM file of the client's certificate, if the server wants one")
   private @Nullable Path cert;
-
-  @Option(
-      scope = ScopeType.INHERIT,
-      names = KEY,
-      paramLabel = "PATH",
-      description = "PEM file of the private key of --cert, in PKCS #8")
   private @Nullable Path key;
 
   /** The HTTP client that the commands of a shell share, or null if this is no shell. */
@@ -116,6 +59,77 @@ final class Connection {
     caCert = file(environment, CA_CERT);
     cert = file(environment, CERT);
     key = file(environment, KEY);
+  }
+
+  /** Adds the options to the model of kvcli. Their present values are their defaults. */
+  void addOptions(CommandModel model) {
+    command = model.spec();
+    model
+        .option(
+            SERVER,
+            "HOST:PORT",
+            String.class,
+            server,
+            given -> server = given,
+            "servers to try in turn, separated by commas; IPv6 as in [::1]:8080; default"
+                + " localhost; default port 8080, or 9090 for grpc")
+        .option(
+            PROTOCOL,
+            "<protocol>",
+            String.class,
+            protocol,
+            given -> protocol = given,
+            "http, or grpc for get, put, delete, list, cas, ttl and watch; default http",
+            List.of("http", "grpc"))
+        .option(
+            TIMEOUT,
+            "<timeout>",
+            String.class,
+            timeout,
+            given -> timeout = given,
+            "longest time to wait for an answer, such as 100ms, 30s or 1.5h; default 10s")
+        .option(
+            TOKEN,
+            "<token>",
+            String.class,
+            token,
+            given -> token = given,
+            "token to authenticate with, from kvcli login")
+        .option(
+            API_KEY,
+            "<apiKey>",
+            String.class,
+            apiKey,
+            given -> apiKey = given,
+            "API key to authenticate with; overrides --token");
+    addTlsOptions(model);
+  }
+
+  private void addTlsOptions(CommandModel model) {
+    model
+        .flag(
+            "--tls", tls, given -> tls = given, "use TLS; the same as https:// before each server")
+        .option(
+            CA_CERT,
+            "PATH",
+            Path.class,
+            caCert,
+            given -> caCert = given,
+            "PEM file of the authorities to trust; default: those that Java trusts")
+        .option(
+            CERT,
+            "PATH",
+            Path.class,
+            cert,
+            given -> cert = given,
+            "PEM file of the client's certificate, if the server wants one")
+        .option(
+            KEY,
+            "PATH",
+            Path.class,
+            key,
+            given -> key = given,
+            "PEM file of the private key of --cert, in PKCS #8");
   }
 
   private static @Nullable Path file(Map<String, String> environment, String flag) {

@@ -4,47 +4,51 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The {@code kvcli get} command, which prints values. */
-@Command(
-    name = "get",
-    description = {
-      "Prints the value of a key.",
-      "Of several keys, it prints one value after the other. If a key does not exist, the exit code"
-          + " is 1."
-    })
 final class GetCommand implements Runnable {
   static final String STALE = "allow an old answer, which works even without a leader";
 
   private final KvCli cli;
 
-  @Parameters(arity = "1..*", paramLabel = "KEY", description = "keys to read")
   private List<String> keys = List.of();
-
-  @Option(
-      names = "--raw",
-      description = "print only the bytes of the value, without a line break after them")
   private boolean raw;
-
-  @Option(
-      names = "--details",
-      description = "also print the version, which cas expects, and the revision")
   private boolean details;
-
-  @Option(names = "--stale", description = STALE)
   private boolean stale;
-
-  @Option(
-      names = "--revision",
-      paramLabel = "N",
-      description = "read the value as of this revision; default: the newest")
   private long revision;
 
   GetCommand(KvCli cli) {
     this.cli = cli;
+  }
+
+  CommandSpec spec() {
+    return new CommandModel(
+            this,
+            "get",
+            "Prints the value of a key.",
+            "Of several keys, it prints one value after the other. If a key does not exist, the exit code"
+                + " is 1.")
+        .parameters("KEY", true, given -> keys = given, "keys to read")
+        .flag(
+            "--raw",
+            raw,
+            given -> raw = given,
+            "print only the bytes of the value, without a line break after them")
+        .flag(
+            "--details",
+            details,
+            given -> details = given,
+            "also print the version, which cas expects, and the revision")
+        .flag("--stale", stale, given -> stale = given, STALE)
+        .option(
+            "--revision",
+            "N",
+            long.class,
+            revision,
+            given -> revision = given,
+            "read the value as of this revision; default: the newest")
+        .spec();
   }
 
   @Override

@@ -9,43 +9,55 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The commands {@code put} and {@code delete}. */
 final class KeyCommands {
   private KeyCommands() {}
 
-  @Command(name = "put", description = "Writes the value of a key.")
   static final class Put implements Runnable {
     private final KvCli cli;
 
-    @Parameters(index = "0", paramLabel = "KEY", description = "key to write")
     private String key = "";
-
-    @Parameters(
-        index = "1",
-        arity = "0..1",
-        paramLabel = "VALUE",
-        description = "value to write; - to read it from standard input")
     private @Nullable String value;
-
-    @Option(names = "--file", paramLabel = "PATH", description = "file to read the value from")
     private @Nullable Path file;
-
-    @Option(
-        names = "--ttl",
-        description = "time after which the key expires, such as 30s or 1h; default: never")
     private @Nullable String ttl;
-
-    @Option(
-        names = "--lease",
-        description = "lease whose end deletes the key, from kvcli lease grant")
     private @Nullable String lease;
 
     Put(KvCli cli) {
       this.cli = cli;
+    }
+
+    CommandSpec spec() {
+      return new CommandModel(this, "put", "Writes the value of a key.")
+          .parameter("KEY", true, given -> key = given, "key to write")
+          .parameter(
+              "VALUE",
+              false,
+              given -> value = given,
+              "value to write; - to read it from standard input")
+          .option(
+              "--file",
+              "PATH",
+              Path.class,
+              file,
+              given -> file = given,
+              "file to read the value from")
+          .option(
+              "--ttl",
+              "<ttl>",
+              String.class,
+              ttl,
+              given -> ttl = given,
+              "time after which the key expires, such as 30s or 1h; default: never")
+          .option(
+              "--lease",
+              "<lease>",
+              String.class,
+              lease,
+              given -> lease = given,
+              "lease whose end deletes the key, from kvcli lease grant")
+          .spec();
     }
 
     @Override
@@ -82,26 +94,31 @@ final class KeyCommands {
     }
   }
 
-  @Command(
-      name = "delete",
-      description = "Deletes keys, if they exist, or all keys that begin with a text.")
   static final class Delete implements Runnable {
     private final KvCli cli;
 
-    @Parameters(arity = "0..*", paramLabel = "KEY", description = "keys to delete")
     private List<String> keys = List.of();
-
-    @Option(
-        names = "--prefix",
-        paramLabel = "PREFIX",
-        description = "delete all keys that begin with this text")
     private @Nullable String prefix;
-
-    @Option(names = "--all", description = "allow an empty PREFIX, which deletes every key")
     private boolean all;
 
     Delete(KvCli cli) {
       this.cli = cli;
+    }
+
+    CommandSpec spec() {
+      return new CommandModel(
+              this, "delete", "Deletes keys, if they exist, or all keys that begin with a text.")
+          .parameters("KEY", false, given -> keys = given, "keys to delete")
+          .option(
+              "--prefix",
+              "PREFIX",
+              String.class,
+              prefix,
+              given -> prefix = given,
+              "delete all keys that begin with this text")
+          .flag(
+              "--all", all, given -> all = given, "allow an empty PREFIX, which deletes every key")
+          .spec();
     }
 
     @Override

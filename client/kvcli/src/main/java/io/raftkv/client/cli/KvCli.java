@@ -14,38 +14,12 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /** The command-line client {@code kvcli}. {@link CliFault} explains the exit codes other than 0. */
-@Command(
-    name = "kvcli",
-    description = {
-      "The command-line client of RaftKV.",
-      "See kvcli COMMAND --help for the options of a command."
-    },
-    mixinStandardHelpOptions = true,
-    versionProvider = KvCli.Version.class,
-    footer = {
-      "",
-      "Environment variables: RAFTKV_SERVER, RAFTKV_PROTOCOL, RAFTKV_TIMEOUT,"
-          + " RAFTKV_TOKEN, RAFTKV_API_KEY, RAFTKV_CA_CERT, RAFTKV_CERT and RAFTKV_KEY"
-          + " set the options of the same names. An option on the command line overrides"
-          + " its variable."
-    },
-    exitCodeListHeading = "%nExit codes:%n",
-    exitCodeList = {
-      "0:success",
-      "1:the server refused the request, or the command failed",
-      "2:bad command line, or a bad file that it names",
-      "3:no server answered",
-      "4:not authorised"
-    })
 public final class KvCli {
   private final InputStream in;
   private final PrintStream out;
@@ -56,18 +30,9 @@ public final class KvCli {
 
   private boolean shell;
 
-  @Mixin private final Connection connection;
+  private final Connection connection;
 
-  @Option(
-      names = "--json",
-      scope = ScopeType.INHERIT,
-      description = "print results as JSON, one object per line")
   private boolean json;
-
-  @Option(
-      names = "--no-color",
-      scope = ScopeType.INHERIT,
-      description = "print no colours and no progress bar")
   private boolean noColor;
 
   KvCli(
@@ -141,7 +106,7 @@ public final class KvCli {
   /** Runs one command and returns its exit code. */
   int run(String... arguments) {
     List<String> words = withHelp(List.of(arguments));
-    CommandLine line = new CommandLine(this);
+    CommandLine line = root();
     Subcommands.addFor(this, line, words);
     hideInherited(configured(line));
     return execute(line, words.toArray(String[]::new));
@@ -187,9 +152,45 @@ public final class KvCli {
 
   /** Creates the commands without hiding the common options that each of them accepts. */
   CommandLine commandsForCompletion() {
-    CommandLine line = new CommandLine(this);
+    CommandLine line = root();
     Subcommands.addAll(this, line);
     return configured(line);
+  }
+
+  /** Creates the model of kvcli with the common options, but without commands. */
+  CommandLine root() {
+    CommandModel model =
+        new CommandModel(
+            this,
+            "kvcli",
+            "The command-line client of RaftKV.",
+            "See kvcli COMMAND --help for the options of a command.");
+    CommandSpec spec = model.spec().versionProvider(new Version());
+    CommandModel.addHelp(spec);
+    connection.addOptions(model.common());
+    model
+        .flag("--json", json, given -> json = given, "print results as JSON, one object per line")
+        .flag(
+            "--no-color",
+            noColor,
+            given -> noColor = given,
+            "print no colours and no progress bar");
+    spec.usageMessage()
+        .footer(
+            "",
+            "Environment variables: RAFTKV_SERVER, RAFTKV_PROTOCOL, RAFTKV_TIMEOUT,"
+                + " RAFTKV_TOKEN, RAFTKV_API_KEY, RAFTKV_CA_CERT, RAFTKV_CERT and RAFTKV_KEY"
+                + " set the options of the same names. An option on the command line overrides"
+                + " its variable.")
+        .exitCodeListHeading("%nExit codes:%n")
+        .exitCodeList(
+            UsageMessageSpec.keyValuesMap(
+                "0:success",
+                "1:the server refused the request, or the command failed",
+                "2:bad command line, or a bad file that it names",
+                "3:no server answered",
+                "4:not authorised"));
+    return new CommandLine(spec);
   }
 
   private CommandLine configured(CommandLine line) {
@@ -224,7 +225,7 @@ public final class KvCli {
 
   private static void addHelp(CommandLine line) {
     for (CommandLine command : line.getSubcommands().values()) {
-      command.getCommandSpec().mixinStandardHelpOptions(true);
+      CommandModel.addHelp(command.getCommandSpec());
       addHelp(command);
     }
   }

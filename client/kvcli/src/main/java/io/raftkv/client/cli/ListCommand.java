@@ -4,48 +4,60 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Model.CommandSpec;
 
 /** The {@code kvcli list} command, which prints keys, and their values if asked to. */
-@Command(name = "list", description = "Lists keys in ascending order.")
 final class ListCommand implements Runnable {
   private static final int LIMIT = 1_000;
 
   private final KvCli cli;
 
-  @Parameters(
-      arity = "0..1",
-      paramLabel = "PREFIX",
-      description = "only keys that begin with this text; default all keys")
   private @Nullable String start;
-
-  @Option(names = "--prefix", description = "the same as PREFIX")
   private String prefix = "";
-
-  @Option(
-      names = "--delimiter",
-      paramLabel = "TEXT",
-      description = "show keys that have this text after PREFIX as folders; usually /")
   private String delimiter = "";
-
-  @Option(
-      names = "--limit",
-      paramLabel = "N",
-      description = "maximum number of keys; 0 for all; default 1000")
   private @Nullable Integer given;
-
-  @Option(
-      names = "--values",
-      description = "also show the values that are short and printable; --json shows every value")
   private boolean values;
-
-  @Option(names = "--stale", description = GetCommand.STALE)
   private boolean stale;
 
   ListCommand(KvCli cli) {
     this.cli = cli;
+  }
+
+  CommandSpec spec() {
+    return new CommandModel(this, "list", "Lists keys in ascending order.")
+        .parameter(
+            "PREFIX",
+            false,
+            given -> start = given,
+            "only keys that begin with this text; default all keys")
+        .option(
+            "--prefix",
+            "<prefix>",
+            String.class,
+            prefix,
+            given -> prefix = given,
+            "the same as PREFIX")
+        .option(
+            "--delimiter",
+            "TEXT",
+            String.class,
+            delimiter,
+            given -> delimiter = given,
+            "show keys that have this text after PREFIX as folders; usually /")
+        .option(
+            "--limit",
+            "N",
+            Integer.class,
+            given,
+            number -> given = number,
+            "maximum number of keys; 0 for all; default 1000")
+        .flag(
+            "--values",
+            values,
+            given -> values = given,
+            "also show the values that are short and printable; --json shows every value")
+        .flag("--stale", stale, given -> stale = given, GetCommand.STALE)
+        .spec();
   }
 
   @Override

@@ -13,16 +13,16 @@ import picocli.CommandLine.Model.OptionSpec;
  * a command line gets only the commands that it names.
  */
 final class Subcommands {
-  /** A command's name, and what creates its annotated object or its group of commands. */
+  /** A command's name, and what creates its model, its annotated object or its group. */
   private record Entry(String name, Function<KvCli, Object> factory) {}
 
   /** The commands in the order of the help. */
   private static final List<Entry> ALL =
       List.of(
-          new Entry("get", GetCommand::new),
-          new Entry("put", KeyCommands.Put::new),
-          new Entry("delete", KeyCommands.Delete::new),
-          new Entry("list", ListCommand::new),
+          new Entry("get", cli -> new GetCommand(cli).spec()),
+          new Entry("put", cli -> new KeyCommands.Put(cli).spec()),
+          new Entry("delete", cli -> new KeyCommands.Delete(cli).spec()),
+          new Entry("list", cli -> new ListCommand(cli).spec()),
           new Entry("cas", VersionCommands.Cas::new),
           new Entry("ttl", VersionCommands.Ttl::new),
           new Entry("stats", NodeCommands.Stats::new),

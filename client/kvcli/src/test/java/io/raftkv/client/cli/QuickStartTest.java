@@ -25,6 +25,7 @@ final class QuickStartTest {
           "com.fasterxml.jackson.databind.ObjectMapper ",
           "sun.security.ssl.SSLContextImpl",
           "java.lang.runtime.SwitchBootstraps ",
+          "$Proxy",
           "io.raftkv.client.cli.UserCommands$",
           "io.grpc.netty.",
           "org.jline.reader.impl.");
@@ -96,7 +97,7 @@ final class QuickStartTest {
   void eachCommandIsBuiltAlone() {
     KvCli cli = cli(new ByteArrayOutputStream(), new ByteArrayOutputStream());
     for (String name : cli.commands().getSubcommands().keySet()) {
-      CommandLine root = new CommandLine(cli);
+      CommandLine root = cli.root();
       Subcommands.addFor(cli, root, List.of("--server", "a", "--json", name, "x"));
       assertEquals(Set.of(name), root.getSubcommands().keySet());
     }
