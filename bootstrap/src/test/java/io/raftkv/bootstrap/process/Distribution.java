@@ -22,7 +22,7 @@ public final class Distribution {
 
   private static final Path LIB = FOLDER.resolve("lib");
 
-  /** The JVM and its flags. AOT caches need the same collector and headers as their recording. */
+  /** The JVM and its flags. An AOT cache needs the object headers of its recording. */
   private static final List<String> JAVA =
       List.of(
           Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -37,37 +37,31 @@ public final class Distribution {
 
   private Distribution() {}
 
-  /** Returns the command of a server without its arguments. The JVM gets these additional flags. */
+  /**
+   * Returns the command of a server without its arguments. The JVM gets these additional flags. The
+   * command opens the folder lib, as the scripts do: AOT caches fit only the module path of the
+   * recording, which is the name of an open file.
+   */
   public static List<String> server(String... jvm) {
-    List<String> flags = new ArrayList<>(List.of("--sun-misc-unsafe-memory-access=allow"));
-    flags.add("--enable-native-access=org.apache.ratis,io.grpc.netty.shaded");
-    flags.addAll(List.of(jvm));
-    return command(flags, "raftkv.aot", "io.raftkv.bootstrap/io.raftkv.bootstrap.Main");
+    List<String> command =
+        new ArrayList<>(List.of("/bin/sh", "-c", "exec \"$@\" 7<\"$0\"", LIB.toString()));
+    command.addAll(JAVA);
+    command.add("--sun-misc-unsafe-memory-access=allow");
+    command.add("--enable-native-access=org.apache.ratis,io.grpc.netty.shaded");
+    command.addAll(List.of(jvm));
+    if (Files.exists(LIB.resolve("raftkv.aot"))) {
+      command.add("-XX:AOTCache=" + LIB.resolve("raftkv.aot"));
+    }
+    String modules =
+        Files.isDirectory(Path.of("/proc/self/fd")) ? "/proc/self/fd/7" : LIB.toString();
+    command.addAll(List.of("-p", modules, "-m", "io.raftkv.bootstrap/io.raftkv.bootstrap.Main"));
+    return command;
   }
 
   /** Returns the command of kvcli without its arguments. */
   static List<String> kvcli() {
-    List<String> flags =
-        List.of("--enable-native-access=io.grpc.netty.shaded,io.raftkv.client.cli");
-    return command(flags, "kvcli.aot", "io.raftkv.client.cli/io.raftkv.client.cli.KvCli");
-  }
-
-  /**
-   * Returns a command that opens the folder lib, as the scripts do: AOT caches fit only the module
-   * path of the recording, which is the name of an open file.
-   */
-  private static List<String> command(List<String> flags, String aotCache, String main) {
-    List<String> command =
-        new ArrayList<>(List.of("/bin/sh", "-c", "exec \"$@\" 7<\"$0\"", LIB.toString()));
-    command.addAll(JAVA);
-    command.addAll(flags);
-    if (Files.exists(LIB.resolve(aotCache))) {
-      command.add("-XX:AOTCache=" + LIB.resolve(aotCache));
-    }
-    String modules =
-        Files.isDirectory(Path.of("/proc/self/fd")) ? "/proc/self/fd/7" : LIB.toString();
-    command.addAll(List.of("-p", modules, "-m", main));
-    return command;
+    String home = "JAVA_HOME=" + System.getProperty("java.home");
+    return new ArrayList<>(List.of("/usr/bin/env", home, FOLDER.resolve("bin/kvcli").toString()));
   }
 
   private static Path find() {
