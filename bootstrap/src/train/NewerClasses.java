@@ -2,8 +2,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassFileVersion;
+import java.lang.classfile.ClassHierarchyResolver;
 import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeTransform;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,19 +18,28 @@ import java.util.jar.JarFile;
 import java.util.jar.JarOutputStream;
 
 /**
- * Gives the classes of a jar the format of Java 8. The JVM cannot put classes of Java 5 into an AOT
- * cache. The jar may only have annotations and interfaces, because newer code needs more
- * attributes.
+ * Gives the classes of Java 5 in the distribution the format of Java 8, because the JVM cannot put
+ * them into an AOT cache. The distribution's jars must be on the class path.
  *
- * <p>Usage: {@code java NewerClasses.java JAR}
+ * <p>The JVM would load the old classes and their subclasses from their modules. It would then
+ * refuse the cached classes of the same packages ("sealing violation"), because the path of the
+ * modules in the recording is a link.
  */
 final class NewerClasses {
+  private static final String OLD_JARS = "{javax.inject,picocli}-*.jar";
   private static final String NOTICE = "META-INF/CHANGES";
 
   private NewerClasses() {}
 
-  public static void main(String[] arguments) throws IOException {
-    Path jar = Path.of(arguments[0]);
+  static void convertJars(Path lib) throws IOException {
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, OLD_JARS)) {
+      for (Path jar : jars) {
+        convert(jar);
+      }
+    }
+  }
+
+  private static void convert(Path jar) throws IOException {
     FileTime time = Files.getLastModifiedTime(jar);
     Path newer = Files.createTempFile(jar.toAbsolutePath().getParent(), "newer", null);
     try (JarFile in = new JarFile(jar.toFile());
@@ -60,18 +73,21 @@ final class NewerClasses {
     out.write(bytes);
   }
 
+  /** Returns the class with the stack maps that the newer format demands. */
   private static byte[] convert(byte[] old) {
-    ClassFile format = ClassFile.of();
+    ClassFile format =
+        ClassFile.of(
+            ClassFile.ClassHierarchyResolverOption.of(
+                ClassHierarchyResolver.ofResourceParsing(ClassLoader.getSystemClassLoader())));
     ClassModel model = format.parse(old);
-    if (model.methods().stream().anyMatch(method -> method.code().isPresent())) {
-      throw new IllegalArgumentException(model.thisClass().asInternalName() + " has code");
+    if (model.majorVersion() >= ClassFile.JAVA_6_VERSION) {
+      return old;
     }
-    return format.transformClass(
-        model,
-        (builder, element) ->
-            builder.with(
-                element instanceof ClassFileVersion
-                    ? ClassFileVersion.of(ClassFile.JAVA_8_VERSION, 0)
-                    : element));
+    ClassTransform newer =
+        ClassTransform.dropping(element -> element instanceof ClassFileVersion)
+            .andThen(ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL));
+    return format.build(
+        model.thisClass().asSymbol(),
+        builder -> builder.withVersion(ClassFile.JAVA_8_VERSION, 0).transform(model, newer));
   }
 }

@@ -5,107 +5,175 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.LogManager;
 
 /**
- * The load of the training run, in which the JVM of node n1 records an AOT cache. Several
+ * The training run, in which node n1 and kvcli record what their AOT caches need. Several
  * connections use the common HTTP routes and gRPC methods, first while n1 is the leader. Then n1 is
  * a follower, and the load goes first to n1 and afterwards to the leader.
  *
- * <p>Usage: {@code java -cp 'lib/*' Training.java NODE NODE NODE SECONDS}. Each node is the address
- * for HTTP and the one for gRPC, with a comma between them.
+ * <p>On a busy machine requests fail and leaders change, so each step is repeated until it has
+ * succeeded. The run fails if a node ends, or if a step does not succeed in time.
+ *
+ * <p>Usage: {@code java -cp 'lib/*' Training.java DISTRIBUTION FOLDER SECONDS}. The recordings are
+ * {@code raftkv.conf} and {@code kvcli.conf} in the folder.
  */
 final class Training {
   private static final int CONNECTIONS = 16;
-  private static final int GRPC_CONNECTIONS = 4;
+  private static final int GRPC_CALLERS = 4;
   private static final int CALLS_UNDER_WAY = 16;
-  private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-  private Training() {}
+  /**
+   * The most common commands of kvcli, for a prefix of keys and a port. The JVM loads all classes
+   * of a cache at its start, so the classes of gRPC would slow down every command by a fifth.
+   */
+  private static final String KVCLI_LINES =
+      """
+      put %1$s/a one
+      put --ttl 1h %1$s/b two
+      get %1$s/a
+      --json get %1$s/b
+      cas %1$s/a 1 three
+      ttl %1$s/b
+      list --prefix %1$s/
+      watch --prefix %1$s/ --start-revision 1 --count 1
+      get %1$s/a --server localhost:%2$d,127.0.0.1:%2$d
+      delete %1$s/a
+      stats
+      cluster nodes
+      put --help
+      """;
 
-  public static void main(String[] arguments) throws InterruptedException {
-    List<String[]> addresses =
-        Arrays.stream(arguments).limit(3).map(node -> node.split(",")).toList();
-    List<URI> nodes = addresses.stream().map(node -> URI.create("http://" + node[0])).toList();
-    List<String> grpc = addresses.stream().map(node -> node[1]).toList();
-    int seconds = Integer.parseInt(arguments[3]);
-    makeLeader(nodes, 1);
-    load(nodes.get(0), grpc.get(0), "leading", seconds);
-    makeLeader(nodes, 2);
-    load(nodes.get(0), grpc.get(0), "following", (seconds + 1) / 2);
-    load(nodes.get(1), grpc.get(1), "replicating", (seconds + 1) / 2);
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final TrainingCluster cluster;
+
+  /** One round of a step. The rounds of a caller are numbered from 0. */
+  private interface Round {
+    void run(int caller, int number) throws Exception;
   }
 
-  /** Makes a node the leader, and waits until all nodes are ready and know the leader. */
-  private static void makeLeader(List<URI> nodes, int leader) throws InterruptedException {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    String wanted = "\"leader_id\":\"n" + leader + "\"";
-    try (HttpClient http = client()) {
-      while (System.nanoTime() < end) {
-        boolean agreed = true;
-        boolean ready = true;
-        for (URI node : nodes) {
-          try {
-            ready &= send(http, node, "GET", "/ready", "").statusCode() == 200;
-            agreed &= send(http, node, "GET", "/cluster/leader", "").body().contains(wanted);
-          } catch (IOException notYet) {
-            ready = false;
-          }
-        }
-        if (ready && agreed) {
-          return;
-        }
-        if (ready) {
-          transfer(http, nodes.getFirst(), leader);
+  private Training(TrainingCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  public static void main(String[] arguments) throws InterruptedException {
+    LogManager.getLogManager().reset(); // gRPC logs failed calls, which are repeated here
+    Path dist = Path.of(arguments[0]);
+    try {
+      NewerClasses.convertJars(dist.resolve("lib"));
+      new Training(new TrainingCluster(dist, Path.of(arguments[1])))
+          .run(Duration.ofSeconds(Integer.parseInt(arguments[2])));
+    } catch (TrainingCluster.Fault | IOException e) {
+      String cause = e instanceof IOException ? e.toString() : e.getMessage();
+      System.err.println("The training run for the start caches failed: " + cause);
+      System.exit(1);
+    }
+    System.exit(0);
+  }
+
+  private void run(Duration time) throws IOException, InterruptedException {
+    TrainingCluster.Node first = cluster.nodes().getFirst();
+    repeat("making n1 the leader", 1, Duration.ZERO, (_, _) -> makeLeader("n1"));
+    repeat(
+        "running kvcli",
+        1,
+        Duration.ZERO,
+        (_, _) ->
+            cluster.recordKvCli(
+                KVCLI_LINES.formatted("kvcli" + System.nanoTime(), first.http().getPort())));
+    load(first, "leading", time);
+    repeat("making n2 the leader", 1, Duration.ZERO, (_, _) -> makeLeader("n2"));
+    load(first, "following", time.dividedBy(2));
+    load(cluster.nodes().get(1), "replicating", time.dividedBy(2));
+    cluster.endRecording();
+  }
+
+  /** Lets each caller run rounds until the time has passed and one of its rounds has succeeded. */
+  private void repeat(String step, int callers, Duration time, Round round)
+      throws InterruptedException {
+    ExecutorService threads = Executors.newFixedThreadPool(callers);
+    List<Future<?>> ends = new ArrayList<>();
+    for (int c = 0; c < callers; c++) {
+      int caller = c;
+      ends.add(threads.submit(() -> repeatAs(caller, step, time, round)));
+    }
+    threads.shutdown();
+    try {
+      for (Future<?> end : ends) {
+        end.get();
+      }
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof TrainingCluster.Fault fault
+          ? fault
+          : new TrainingCluster.Fault(step + ": " + e.getCause());
+    }
+  }
+
+  /** Runs the rounds of one caller, and returns how many of them have succeeded. */
+  private int repeatAs(int caller, String step, Duration time, Round round)
+      throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    int done = 0;
+    while (done == 0 || System.nanoTime() - began < time.toNanos()) {
+      try {
+        round.run(caller, done);
+        done++;
+      } catch (TrainingCluster.Fault fault) {
+        throw fault;
+      } catch (Exception e) {
+        cluster.checkAlive();
+        long minutes = TimeUnit.NANOSECONDS.toMinutes(System.nanoTime() - began);
+        if (done == 0 && minutes >= TrainingCluster.STEP_MINUTES) {
+          throw new TrainingCluster.Fault(
+              step + " did not succeed in " + minutes + " minutes; the last failure: " + e);
         }
         TimeUnit.MILLISECONDS.sleep(100);
       }
     }
-    throw new IllegalStateException("n" + leader + " did not become the leader in time");
+    return done;
   }
 
-  private static void transfer(HttpClient http, URI node, int leader) throws InterruptedException {
-    try {
-      send(
-          http,
-          node,
-          "POST",
-          "/cluster/leadership/transfer",
-          "{\"target_node_id\":\"n" + leader + "\"}");
-    } catch (IOException e) {
-      System.err.println("Training: the leadership was not transferred, trying again: " + e);
+  /** Asks for a transfer of the leadership, and fails, unless all nodes know this leader. */
+  private void makeLeader(String id) throws IOException, InterruptedException {
+    for (TrainingCluster.Node node : cluster.nodes()) {
+      sendSuccessfully(node.http(), "GET", "/ready", "");
+    }
+    for (TrainingCluster.Node node : cluster.nodes()) {
+      String leader = sendSuccessfully(node.http(), "GET", "/cluster/leader", "");
+      if (!leader.contains("\"leader_id\":\"" + id + "\"")) {
+        String target = "{\"target_node_id\":\"" + id + "\"}";
+        sendSuccessfully(node.http(), "POST", "/cluster/leadership/transfer", target);
+        throw new IOException(node.id() + " knows another leader: " + leader);
+      }
     }
   }
 
   /** Puts load on a node for the given time: first over HTTP, and then over gRPC. */
-  private static void load(URI http, String grpc, String name, int seconds) {
-    long half = TimeUnit.SECONDS.toNanos(seconds) / 2;
-    load(http, name, System.nanoTime() + half);
-    callGrpc(grpc, name, System.nanoTime() + half);
-  }
-
-  private static void callGrpc(String server, String name, long end) {
-    try (ExecutorService threads = Executors.newFixedThreadPool(GRPC_CONNECTIONS)) {
-      for (int c = 0; c < GRPC_CONNECTIONS; c++) {
-        String keys = "training-grpc-" + name + "-" + c + "-";
-        threads.submit(
-            () -> {
-              try (RaftKvClient client = RaftKvClient.connect(server)) {
-                for (int i = 0; System.nanoTime() < end; i++) {
-                  callRound(client, keys, i);
-                }
-              } catch (Exception e) {
-                e.printStackTrace();
-              }
-            });
-      }
+  private void load(TrainingCluster.Node node, String name, Duration time)
+      throws InterruptedException {
+    repeat(
+        "the load over HTTP on " + node.id(),
+        CONNECTIONS,
+        time.dividedBy(2),
+        (caller, i) ->
+            sendRound(node.http(), "training-" + name + "-" + caller + "-" + i % 500, i));
+    try (RaftKvClient client = RaftKvClient.connect(node.grpc())) {
+      repeat(
+          "the load over gRPC on " + node.id(),
+          GRPC_CALLERS,
+          time.dividedBy(2),
+          (caller, i) -> callRound(client, "training-grpc-" + name + "-" + caller + "-", i));
     }
   }
 
@@ -123,41 +191,18 @@ final class Training {
     calls.forEach(CompletableFuture::join);
   }
 
-  private static void load(URI server, String name, long end) {
-    try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS)) {
-      for (int c = 0; c < CONNECTIONS; c++) {
-        String keys = "training-" + name + "-" + c;
-        threads.submit(
-            () -> {
-              try (HttpClient http = client()) {
-                for (int i = 0; System.nanoTime() < end; i++) {
-                  sendRound(http, server, keys + "-" + i % 500, i);
-                }
-              } catch (Exception e) {
-                e.printStackTrace();
-              }
-            });
-      }
-    }
-  }
-
-  private static HttpClient client() {
-    return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-  }
-
-  private static void sendRound(HttpClient http, URI server, String key, int i) throws Exception {
+  private void sendRound(URI server, String key, int i) throws Exception {
     String path = "/keys/" + key;
-    send(http, server, "PUT", path, "value " + i);
-    send(http, server, "GET", path, "");
-    send(http, server, "GET", path + "?consistency=stale", "");
+    sendSuccessfully(server, "PUT", path, "value " + i);
+    send(server, "GET", path, "");
+    send(server, "GET", path + "?consistency=stale", "");
     if (i % 10 == 0) {
-      send(http, server, "GET", path + "/version", "");
-      send(http, server, "PUT", path + "/ttl?ttl=1h", "");
-      send(http, server, "GET", path + "/ttl", "");
-      send(http, server, "POST", path + "/cas", "{\"expected_version\":0,\"new_value\":\"x\"}");
-      send(http, server, "GET", "/keys?prefix=training-1&limit=20&values=true", "");
+      send(server, "GET", path + "/version", "");
+      send(server, "PUT", path + "/ttl?ttl=1h", "");
+      send(server, "GET", path + "/ttl", "");
+      send(server, "POST", path + "/cas", "{\"expected_version\":0,\"new_value\":\"x\"}");
+      send(server, "GET", "/keys?prefix=training-1&limit=20&values=true", "");
       send(
-          http,
           server,
           "POST",
           "/batch",
@@ -165,24 +210,33 @@ final class Training {
               + key
               + "\",\"value\":\"b\",\"ttl\":\"1s\"},"
               + "{\"op\":\"delete\",\"key\":\"none\"}]}");
-      send(http, server, "GET", "/keys/none", "");
-      send(http, server, "HEAD", path, "");
-      send(http, server, "DELETE", path, "");
+      send(server, "GET", "/keys/none", "");
+      send(server, "HEAD", path, "");
+      send(server, "DELETE", path, "");
     }
     if (i % 100 == 0) {
       for (String node :
           new String[] {"/", "/health", "/ready", "/stats", "/metrics", "/nothing"}) {
-        send(http, server, "GET", node, "");
+        send(server, "GET", node, "");
       }
     }
   }
 
-  private static HttpResponse<String> send(
-      HttpClient http, URI server, String method, String path, String body)
+  /** Returns the body of the response, or fails if its status is not that of a success. */
+  private String sendSuccessfully(URI server, String method, String path, String body)
+      throws IOException, InterruptedException {
+    HttpResponse<String> response = send(server, method, path, body);
+    if (response.statusCode() >= 300) {
+      throw new IOException(response + " " + response.body());
+    }
+    return response.body();
+  }
+
+  private HttpResponse<String> send(URI server, String method, String path, String body)
       throws IOException, InterruptedException {
     return http.send(
         HttpRequest.newBuilder(server.resolve(path))
-            .timeout(Duration.ofSeconds(10))
+            .timeout(Duration.ofMinutes(1))
             .method(method, HttpRequest.BodyPublishers.ofString(body))
             .build(),
         HttpResponse.BodyHandlers.ofString());
