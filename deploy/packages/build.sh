@@ -33,6 +33,7 @@ folder=$out/$name-linux-$rpm
 mkdir -p "$out"
 cp -rp "$dist" "$folder"
 rm -f "$folder"/lib/*.aot
+"$jdk/bin/java" "$here/OwnNatives.java" "$folder/lib"
 "$here/link-java.sh" "$jdk" "$folder/java"
 # A cache fits only files with the times of the recording, and an .rpm has one time for all of its files.
 time=$(date -u -r "$(echo "$folder"/lib/picocli-*.jar)" +%FT%TZ)

@@ -7,4 +7,6 @@
 set -euo pipefail
 "$1/bin/jlink" --output "$2" --add-modules \
   java.se,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.management.agent,jdk.naming.dns,jdk.net,jdk.unsupported \
-  --generate-cds-archive --strip-debug --no-header-files --no-man-pages
+  --strip-debug --no-header-files --no-man-pages
+# jlink could add four archives of classes, of 15 MB each. Only this one fits the flags of RaftKV's scripts.
+"$2/bin/java" -Xshare:dump -XX:+UseCompactObjectHeaders -Xlog:disable -Xlog:all=error:stderr

@@ -1,0 +1,44 @@
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Removes Netty's native libraries for other systems and processors from the jars in a folder. The
+ * jars then fit only Linux on processors like this one.
+ *
+ * <p>Usage: {@code java OwnNatives.java FOLDER}
+ */
+final class OwnNatives {
+  private static final String OTHER_PROCESSOR =
+      System.getProperty("os.arch").equals("aarch64") ? "x86_64" : "aarch_64";
+  private static final Pattern FOREIGN =
+      Pattern.compile(".*(\\.dll|\\.jnilib|\\.dylib|_" + OTHER_PROCESSOR + "\\.so)");
+
+  private OwnNatives() {}
+
+  public static void main(String[] arguments) throws IOException {
+    try (DirectoryStream<Path> jars = Files.newDirectoryStream(Path.of(arguments[0]), "*.jar")) {
+      for (Path jar : jars) {
+        try (FileSystem content = FileSystems.newFileSystem(jar)) {
+          removeForeign(content.getPath("META-INF/native"));
+        }
+      }
+    }
+  }
+
+  private static void removeForeign(Path folder) throws IOException {
+    if (Files.isDirectory(folder)) {
+      try (Stream<Path> files = Files.list(folder)) {
+        for (Path file :
+            files.filter(path -> FOREIGN.matcher(path.toString()).matches()).toList()) {
+          Files.delete(file);
+        }
+      }
+    }
+  }
+}
