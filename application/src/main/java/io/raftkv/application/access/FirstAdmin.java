@@ -13,6 +13,8 @@ import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -24,10 +26,16 @@ import org.jspecify.annotations.Nullable;
  * Creates the first user, {@code admin}, if there is no admin. The user gets the password and the
  * API key of the configuration. The default password is {@code admin}; it is accepted only from the
  * node's own machine, until it is changed.
+ *
+ * <p>The leader does this at once. A follower does it if the leader has not, since a leader may
+ * still run without access control while the nodes are restarted one by one.
  */
 public final class FirstAdmin {
   /** The first user's name, and also the password if none is configured. */
   public static final String ADMIN = "admin";
+
+  /** The time for which a follower leaves the first user to the leader. */
+  private static final Duration FOLLOWER_DELAY = Duration.ofSeconds(2);
 
   private final Supplier<AccessDirectory> directory;
   private final ReadGate readGate;
@@ -38,6 +46,7 @@ public final class FirstAdmin {
   private final InstantSource clock;
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
   private volatile boolean reset;
+  private @Nullable Instant missingSince;
 
   /**
    * The configured secrets of the first user.
@@ -104,13 +113,13 @@ public final class FirstAdmin {
   }
 
   /**
-   * Creates the first user or resets the admin's password, if this node leads and the work is not
+   * Creates the first user or resets the admin's password, if that is this node's task and is not
    * done. One thread calls this method repeatedly. Does not block.
    *
    * @return completes when the attempt has ended
    */
   public CompletableFuture<?> attempt() {
-    if (underWay.isDone() && !isDone() && leads.getAsBoolean()) {
+    if (underWay.isDone() && !isDone() && (leads.getAsBoolean() || isOverdue())) {
       underWay =
           readGate
               .whenReadable(ReadConsistency.LINEARIZABLE)
@@ -121,6 +130,18 @@ public final class FirstAdmin {
                           : make());
     }
     return underWay;
+  }
+
+  /** Returns whether the leader has had its time to create the first user, and has not done so. */
+  private boolean isOverdue() {
+    if (!readGate.hasCaughtUp() || directory.get().hasAdmin()) {
+      return false;
+    }
+    Instant now = clock.instant();
+    if (missingSince == null || now.isBefore(missingSince)) { // the clock may have been set back
+      missingSince = now;
+    }
+    return !now.isBefore(missingSince.plus(FOLLOWER_DELAY));
   }
 
   private CompletableFuture<?> make() {

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -120,5 +121,36 @@ final class FirstAdminTest {
     barrier = new CompletableFuture<>();
     FirstAdmin restarted = firstAdmin(slow, new FirstAdmin.Secrets(null, null, false));
     assertFalse(restarted.isDone(), "the default password may have been changed since");
+  }
+
+  /** The leader may still run without access control, while the nodes are restarted. */
+  @Test
+  void aFollowerCreatesTheFirstUserIfTheLeaderDoesNot() {
+    AtomicLong millis = new AtomicLong(1_000_000);
+    FirstAdmin follower = follower(new FirstAdmin.Secrets("chosen", null, false), millis);
+    follower.attempt().join();
+    assertFalse(follower.isDone(), "the leader comes first");
+    millis.addAndGet(2_000);
+    follower.attempt().join();
+    assertTrue(follower.isDone());
+
+    FirstAdmin resetting = follower(new FirstAdmin.Secrets("another", null, true), millis);
+    resetting.attempt().join();
+    millis.addAndGet(60_000);
+    resetting.attempt().join();
+    assertEquals("plain:chosen", admin().passwordHash(), "only a leader resets a password");
+  }
+
+  private FirstAdmin follower(FirstAdmin.Secrets secrets, AtomicLong millis) {
+    ReadGate gate = new ReadGate(() -> barrier);
+    var _ = gate.whenCaughtUp().join();
+    return new FirstAdmin(
+        machine::directory,
+        gate,
+        groupCommit,
+        new PlainPasswords(),
+        secrets,
+        () -> false,
+        () -> Instant.ofEpochMilli(millis.get()));
   }
 }
