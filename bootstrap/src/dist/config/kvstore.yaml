@@ -69,6 +69,7 @@
 #  admin_key: ""                   # only used at the first start, like the password
 #  admin_password: ""              # if "", the password is admin and works on this machine only
 #  reset_admin: false              # true for one start sets the password of admin to the one above
+#  allow_anonymous: false          # true: requests without credentials are served too, while clients get theirs
 
 #tls:                              # if enabled, all connections use TLS; see docs/security.md
 #  enabled: false
@@ -76,6 +77,7 @@
 #  key_file: certs/server-key.pem
 #  ca_file: certs/ca-cert.pem
 #  enable_mtls: false
+#  allow_plain: false              # true: plain connections are accepted too, while a running cluster switches
 #  strict_transport: false         # true: browsers use only HTTPS for this host, at all of its ports
 
 #encryption:                       # of the node's files; see docs/encryption.md

@@ -3,6 +3,7 @@ package io.raftkv.adapters.grpc;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.util.AttributeKey;
 import io.raftkv.application.edge.ConnectionLimit;
 import java.util.Set;
 
@@ -11,6 +12,9 @@ import java.util.Set;
  * own handler of accepted connections.
  */
 final class ConnectionGate extends ChannelInboundHandlerAdapter {
+  /** The place of an admitted connection. */
+  static final AttributeKey<ConnectionLimit.Place> PLACE = AttributeKey.valueOf("raftkv.place");
+
   private final ConnectionLimit limit;
   private final Set<Channel> open;
 
@@ -29,6 +33,7 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
       return;
     }
     var _ = connection.closeFuture().addListener(_ -> place.leave());
+    connection.attr(PLACE).set(place);
     open.add(connection);
     var _ = connection.closeFuture().addListener(_ -> open.remove(connection));
     connection.pipeline().addLast(new FirstBytes(place));

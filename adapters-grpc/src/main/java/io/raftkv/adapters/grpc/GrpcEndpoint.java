@@ -3,6 +3,7 @@ package io.raftkv.adapters.grpc;
 import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** The gRPC server. It is started and stopped once; {@link #look} is for one thread at a time. */
 public final class GrpcEndpoint {
@@ -123,9 +125,7 @@ public final class GrpcEndpoint {
             io.grpc.protobuf.services.ProtoReflectionService.newInstance())) {
       builder.addService(ReadableRequests.of(service));
     }
-    if (options.tls() != null) {
-      builder.sslContext(new RenewedSslContext(options.tls()));
-    }
+    secure(builder, options.tls());
     sockets.addTo(builder);
     GrpcEndpoint endpoint =
         new GrpcEndpoint(builder.build(), sockets, useCases, health, streams, routes);
@@ -140,6 +140,17 @@ public final class GrpcEndpoint {
           e);
     }
     return endpoint;
+  }
+
+  private static void secure(NettyServerBuilder builder, @Nullable GrpcTls tls) {
+    if (tls != null && tls.allowsPlain()) {
+      builder.protocolNegotiator(
+          new TlsDetection(
+              InternalProtocolNegotiators.serverTls(new RenewedSslContext(tls)),
+              InternalProtocolNegotiators.serverPlaintext()));
+    } else if (tls != null) {
+      builder.sslContext(new RenewedSslContext(tls));
+    }
   }
 
   /**

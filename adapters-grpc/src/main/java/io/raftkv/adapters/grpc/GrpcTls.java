@@ -9,5 +9,19 @@ import javax.net.ssl.SSLContext;
  * @param context returns the context for a new connection. After a renewal of the certificate it
  *     returns a new context; open connections keep theirs. Called by many threads
  * @param clientCertificates whether a client must present a certificate that the context trusts
+ * @param allowsPlain whether the port also serves connections without TLS
  */
-public record GrpcTls(Supplier<SSLContext> context, boolean clientCertificates) {}
+public record GrpcTls(
+    Supplier<SSLContext> context, boolean clientCertificates, boolean allowsPlain) {
+  /** Checks that no plain connection gets around the demand for certificates. */
+  public GrpcTls {
+    if (clientCertificates && allowsPlain) {
+      throw new IllegalArgumentException("a plain connection has no client certificate");
+    }
+  }
+
+  /** Creates the settings of a port that accepts only TLS. */
+  public GrpcTls(Supplier<SSLContext> context, boolean clientCertificates) {
+    this(context, clientCertificates, false);
+  }
+}

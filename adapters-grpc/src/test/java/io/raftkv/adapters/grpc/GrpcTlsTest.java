@@ -99,6 +99,17 @@ final class GrpcTlsTest {
   }
 
   @Test
+  void aPortThatAllowsPlainServesBothAndCountsPlain() throws IOException {
+    SSLContext own = server(AUTHORITY);
+    ServedCalls calls = serve(false, new GrpcTls(() -> own, false, true));
+    assertEquals("OK", put(channel(calls, AUTHORITY, null), "k"));
+    assertEquals("UNAVAILABLE", put(channel(calls, OTHER, null), "k"));
+    assertEquals(0, calls.endpoint.connections().plainAccepted());
+    assertEquals("OK", put(calls.channel, "k"));
+    assertEquals(1, calls.endpoint.connections().plainOpen());
+  }
+
+  @Test
   void clientWithoutATrustedCertificateIsRefused() throws IOException {
     SSLContext own = server(AUTHORITY);
     ServedCalls calls = serve(false, new GrpcTls(() -> own, true));

@@ -46,7 +46,8 @@ public final class PeerNetwork implements AutoCloseable {
     this.options = options;
     this.condition = condition;
     PeerTls tls = options.tls();
-    PeerSecurity security = tls == null ? null : new PeerSecurity(tls.keys(), tls.trust());
+    PeerSecurity security =
+        tls == null ? null : new PeerSecurity(tls.keys(), tls.trust(), tls.allowsPlain());
     connections = new PeerConnections(security, threads);
     visits = new Visits(connections);
     endpoint = new PeerEndpoint(groups, security, threads);

@@ -28,6 +28,8 @@ public final class ConnectionLimit {
   private final Set<Place> spares = new LinkedHashSet<>();
   private int regularOpen;
   private long crowded;
+  private int plainOpen;
+  private long plainAccepted;
 
   /**
    * Creates a limit that no connection counts against yet.
@@ -50,6 +52,7 @@ public final class ConnectionLimit {
     private final boolean isSpare;
     private final long sinceNanos = nanoTime.getAsLong();
     private boolean left; // guarded by the limit
+    private boolean isPlain; // guarded by the limit
 
     private Place(Runnable close, boolean isSpare) {
       this.close = close;
@@ -71,6 +74,17 @@ public final class ConnectionLimit {
       }
     }
 
+    /** Notes that the connection has no TLS, although its port offers TLS. Called once at most. */
+    public void markPlain() {
+      synchronized (ConnectionLimit.this) {
+        plainAccepted++;
+        if (!left) {
+          isPlain = true;
+          plainOpen++;
+        }
+      }
+    }
+
     /** Notes that the connection is closed. Idempotent. */
     public void leave() {
       synchronized (ConnectionLimit.this) {
@@ -78,6 +92,9 @@ public final class ConnectionLimit {
           return;
         }
         left = true;
+        if (isPlain) {
+          plainOpen--;
+        }
         if (isSpare) {
           spares.remove(this);
         } else {
@@ -147,5 +164,15 @@ public final class ConnectionLimit {
   /** Returns how many connections came while all places were taken. */
   public synchronized long crowded() {
     return crowded;
+  }
+
+  /** Returns how many open connections are {@linkplain Place#markPlain plain}. */
+  public synchronized int plainOpen() {
+    return plainOpen;
+  }
+
+  /** Returns how many plain connections there have been. */
+  public synchronized long plainAccepted() {
+    return plainAccepted;
   }
 }

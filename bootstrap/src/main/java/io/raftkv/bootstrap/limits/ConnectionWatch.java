@@ -23,12 +23,18 @@ public final class ConnectionWatch {
   private static final Logger LOG = LogManager.getLogger(ConnectionWatch.class);
 
   private final MeterRegistry registry;
+  private final boolean countsPlain;
   private final LongSupplier nanoTime;
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-  /** Creates a watch without any listeners. */
-  public ConnectionWatch(MeterRegistry registry, LongSupplier nanoTime) {
+  /**
+   * Creates a watch without any listeners.
+   *
+   * @param countsPlain whether the listeners accept both kinds of connections, TLS and plain
+   */
+  public ConnectionWatch(MeterRegistry registry, boolean countsPlain, LongSupplier nanoTime) {
     this.registry = registry;
+    this.countsPlain = countsPlain;
     this.nanoTime = nanoTime;
   }
 
@@ -68,6 +74,17 @@ public final class ConnectionWatch {
         .description("connections that came while there were as many as there may be")
         .tag("port", name)
         .register(registry);
+    if (countsPlain) {
+      Gauge.builder("raftkv_plain_connections", limit, ConnectionLimit::plainOpen)
+          .description("connections without TLS that are open")
+          .tag("port", name)
+          .register(registry);
+      FunctionCounter.builder(
+              "raftkv_plain_connections_accepted", limit, ConnectionLimit::plainAccepted)
+          .description("connections without TLS that were accepted")
+          .tag("port", name)
+          .register(registry);
+    }
   }
 
   /** Checks each listener, and logs when it has become full and when it no longer is. */

@@ -5,6 +5,7 @@ import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.access.AccessService;
 import io.raftkv.application.access.AccountService;
+import io.raftkv.application.access.AnonymousAccess;
 import io.raftkv.application.access.Directory;
 import io.raftkv.application.access.FirstAdmin;
 import io.raftkv.application.access.KeyUse;
@@ -31,6 +32,7 @@ import io.raftkv.bootstrap.access.DirectoryTokens;
 import io.raftkv.bootstrap.access.JwtTokens;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.metrics.AuthMeters;
 import io.raftkv.bootstrap.metrics.MeteredStore;
 import io.raftkv.domain.state.StateMachine;
@@ -39,6 +41,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,20 +93,27 @@ final class AccessModule {
       AuthObserver observer,
       InstantSource clock) {
     Stores stores = caller -> metered.around(groups.forCaller(caller));
-    return soleKey.isPresent()
-        ? new SoleKeyAccess(soleKey.get(), new OpenAccess(stores, watches, audit))
-        : new AccessService(
-            configuration.value(Settings.AUTH_ENABLED),
-            stateMachine::directory,
-            tokens,
-            keyUse,
-            stores.in(() -> stateMachine.territory().map()),
-            shards.tenants(),
-            readGate,
-            watches,
-            audit,
-            observer,
-            clock);
+    if (soleKey.isPresent()) {
+      return new SoleKeyAccess(soleKey.get(), new OpenAccess(stores, watches, audit));
+    }
+    Function<Boolean, AccessControl> demanding =
+        always ->
+            new AccessService(
+                always,
+                stateMachine::directory,
+                tokens,
+                keyUse,
+                stores.in(() -> stateMachine.territory().map()),
+                shards.tenants(),
+                readGate,
+                watches,
+                audit,
+                observer,
+                clock);
+    return TransitionSettings.allowsAnonymous(configuration)
+        ? new AnonymousAccess(
+            demanding.apply(true), demanding.apply(false), stateMachine::directory, observer)
+        : demanding.apply(configuration.value(Settings.AUTH_ENABLED));
   }
 
   @Provides

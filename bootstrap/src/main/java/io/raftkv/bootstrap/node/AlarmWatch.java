@@ -117,7 +117,7 @@ final class AlarmWatch {
     Replication.Participation part = replication.participation();
     judge.comparison(part.mismatches(), part.clockAheadMillis());
     UUID clusterId = cluster.id();
-    if (!marked && clusterId != null && !secrets.isEmpty() && access.isEnabled()) {
+    if (!marked && clusterId != null && !secrets.isEmpty() && access.hasAccounts()) {
       marked = true;
       var _ =
           CompletableFuture.supplyAsync(() -> SecretMarks.of(secrets, clusterId))

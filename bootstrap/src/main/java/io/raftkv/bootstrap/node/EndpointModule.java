@@ -33,6 +33,7 @@ import io.raftkv.bootstrap.config.HeapShares;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.limits.ConnectionWatch;
 import io.raftkv.bootstrap.metrics.AnswerMeters;
 import io.raftkv.bootstrap.metrics.MeteredStore;
@@ -115,8 +116,9 @@ interface EndpointModule {
 
   @Provides
   @Singleton
-  static ConnectionWatch connectionWatch(MeterRegistry registry) {
-    return new ConnectionWatch(registry, System::nanoTime);
+  static ConnectionWatch connectionWatch(MeterRegistry registry, Configuration configuration) {
+    return new ConnectionWatch(
+        registry, TransitionSettings.allowsPlain(configuration), System::nanoTime);
   }
 
   @Provides
@@ -141,7 +143,12 @@ interface EndpointModule {
         configuration.value(Settings.METRICS_AUTH),
         clusterToken(configuration),
         edge,
-        tls.map(own -> new HttpTls(own::context, configuration.value(Settings.TLS_CLIENTS)))
+        tls.map(
+                own ->
+                    new HttpTls(
+                        own::context,
+                        configuration.value(Settings.TLS_CLIENTS),
+                        TransitionSettings.allowsPlain(configuration)))
             .orElse(null));
   }
 
@@ -160,8 +167,7 @@ interface EndpointModule {
             Math.toIntExact(configuration.value(Settings.MAX_REQUEST_SIZE)),
             Math.toIntExact(configuration.value(Settings.MAX_KEY_SIZE)),
             connections.grpc(),
-            tls.map(own -> new GrpcTls(own::context, configuration.value(Settings.TLS_CLIENTS)))
-                .orElse(null)));
+            grpcTls(configuration, tls)));
   }
 
   /** Provides the options of the API for clients of etcd; empty if it is disabled. */
@@ -176,13 +182,19 @@ interface EndpointModule {
                     address.host(),
                     address.port(),
                     connections.grpc(),
-                    tls.map(
-                            own ->
-                                new GrpcTls(
-                                    own::context, configuration.value(Settings.TLS_CLIENTS)))
-                        .orElse(null),
+                    grpcTls(configuration, tls),
                     configuration.value(Settings.METRICS_ENABLED)
                         && !configuration.value(Settings.METRICS_AUTH)));
+  }
+
+  private static @Nullable GrpcTls grpcTls(Configuration configuration, Optional<NodeTls> tls) {
+    return tls.map(
+            own ->
+                new GrpcTls(
+                    own::context,
+                    configuration.value(Settings.TLS_CLIENTS),
+                    TransitionSettings.allowsPlain(configuration)))
+        .orElse(null);
   }
 
   /** Provides the node's TLS; empty if TLS is disabled. */

@@ -29,6 +29,7 @@ import io.raftkv.bootstrap.config.HeapShares;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.config.WalSettings;
 import io.raftkv.bootstrap.limits.ConnectionWatch;
 import io.raftkv.bootstrap.metrics.LeaseMeters;
@@ -309,7 +310,13 @@ final class GroupFactory implements AutoCloseable {
                   address.toString(),
                   address.isLiteral() ? address.host() : "",
                   address.port(),
-                  tls.map(own -> new PeerTls(own.peerKeys(), own.peerTrust())).orElse(null)),
+                  tls.map(
+                          own ->
+                              new PeerTls(
+                                  own.peerKeys(),
+                                  own.peerTrust(),
+                                  TransitionSettings.allowsPlain(configuration)))
+                      .orElse(null)),
               condition::latest);
       connections.add("peer", known.peers());
       network = known;

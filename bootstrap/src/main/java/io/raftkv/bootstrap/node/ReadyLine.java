@@ -6,6 +6,7 @@ import io.raftkv.application.port.LogStart;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.domain.state.View;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
@@ -54,6 +55,16 @@ final class ReadyLine {
         ready.snapshotIndex(),
         ready.replayed(),
         String.join(", ", insecure()));
+    if (TransitionSettings.allowsPlain(configuration)) {
+      LOG.warn(
+          "tls.allow_plain is set: all ports also accept plain connections, even from nodes without"
+              + " a certificate; remove it once raftkv_plain_connections stays 0 on all nodes");
+    }
+    if (TransitionSettings.allowsAnonymous(configuration)) {
+      LOG.warn(
+          "auth.allow_anonymous is set: requests without credentials may read and change every"
+              + " key; remove it once all clients send credentials");
+    }
     // Log collectors have no use for the line, but people who read text do.
     if (configuration.value(Settings.LOG_FORMAT).equals("text")
         && configuration.value(Settings.UI_ENABLED)) {
@@ -73,6 +84,8 @@ final class ReadyLine {
     }
     if (!configuration.value(Settings.TLS_ENABLED)) {
       insecure.add("no TLS");
+    } else if (TransitionSettings.allowsPlain(configuration)) {
+      insecure.add("TLS is optional");
     }
     if (!configuration.value(Settings.SYNC_ON_WRITE)) {
       insecure.add("writes are not synced");

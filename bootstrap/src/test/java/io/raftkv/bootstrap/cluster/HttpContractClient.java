@@ -29,10 +29,12 @@ final class HttpContractClient implements ContractClient {
    * Creates a client for these servers.
    *
    * @param first the index of the server to begin with
+   * @param headers the headers of every request, names and values in turn
    */
-  HttpContractClient(HttpClient connections, List<URI> servers, int first) {
+  HttpContractClient(HttpClient connections, List<URI> servers, int first, String... headers) {
     this.connections = connections;
-    this.servers = servers.stream().map(server -> new NodeClient(connections, server)).toList();
+    this.servers =
+        servers.stream().map(server -> new NodeClient(connections, server).with(headers)).toList();
     this.at = first % servers.size();
   }
 

@@ -15,7 +15,7 @@ final class ConnectionWatchTest {
 
   @Test
   void aFullPortIsReportedUntilNoConnectionWasRefusedForAWhile() {
-    ConnectionWatch watch = new ConnectionWatch(registry, () -> nanos);
+    ConnectionWatch watch = new ConnectionWatch(registry, false, () -> nanos);
     ConnectionLimit limit = new ConnectionLimit(1, 0, () -> nanos);
     watch.add("http", limit);
     var _ = limit.admit(() -> {});

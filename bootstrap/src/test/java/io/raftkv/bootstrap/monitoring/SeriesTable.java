@@ -37,6 +37,8 @@ public final class SeriesTable {
     BACKUPS("### Where the server takes backups"),
     /** Only a server with TLS has them. */
     TLS("### With TLS"),
+    /** Only a server with TLS that also accepts plain connections has them. */
+    PLAIN_ALLOWED("### With tls.allow_plain"),
     /** Only a server that encrypts its files has them. */
     ENCRYPTION("### With encryption at rest");
 

@@ -181,7 +181,7 @@ public final class Dispatcher implements HttpHandler {
   }
 
   private RequestFault unknownPath(String path) {
-    return path.startsWith(AUTH_PREFIX) && !gate.checksCredentials()
+    return path.startsWith(AUTH_PREFIX) && !gate.checksCredentials() && !gate.hasAccounts()
         ? new RequestFault(
             404,
             "auth_disabled",

@@ -37,7 +37,7 @@ public final class HttpListener {
   private static final int WORKER_THREADS = 8;
   static final int HEADERS_MAX = 100;
   static final int PARAMETERS_MAX = 1_000;
-  private static final int IDLE_MILLIS = 120_000;
+  static final int IDLE_MILLIS = 120_000;
   private static final int HEAD_MILLIS = 10_000;
   private static final int BACKLOG = 1_000;
   private static final long CLOSE_MILLIS = 1_000;
@@ -114,21 +114,22 @@ public final class HttpListener {
       connections.setRootHandler(expectingNext(handler));
       HttpOpenListener spareConnections = new HttpOpenListener(buffers, protocolOptions(options));
       spareConnections.setRootHandler(expectingNext(beyondLimit));
+      BiConsumer<StreamConnection, ConnectionLimit.Place> serve =
+          (served, place) -> {
+            HeadSize head = new HeadSize(headBytesMax(options));
+            BadRequestConduit.insert(served, unparsed, head);
+            VersionConduit.insert(served, unparsed, head, place::speaks);
+            RequestStartConduit.insert(served);
+            (place.isSpare() ? spareConnections : connections).handleEvent(served);
+          };
+      BiConsumer<StreamConnection, ConnectionLimit.Place> accepted =
+          tls == null
+              ? serve
+              : (tcp, place) -> tls.accept(tcp, place, served -> serve.accept(served, place));
       AcceptingChannel<? extends StreamConnection> channel =
           worker.createStreamConnectionServer(
               address(options),
-              listening ->
-                  accept(
-                      listening,
-                      limit,
-                      (connection, place) -> {
-                        StreamConnection served = tls == null ? connection : tls.wrap(connection);
-                        HeadSize head = new HeadSize(headBytesMax(options));
-                        BadRequestConduit.insert(served, unparsed, head);
-                        VersionConduit.insert(served, unparsed, head, place::speaks);
-                        RequestStartConduit.insert(served);
-                        (place.isSpare() ? spareConnections : connections).handleEvent(served);
-                      }),
+              listening -> accept(listening, limit, accepted),
               socketOptions(options, worker));
       channel.resumeAccepts();
       return new HttpListener(worker, limit, connections, spareConnections, channel, unparsed);

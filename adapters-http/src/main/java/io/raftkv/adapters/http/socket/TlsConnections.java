@@ -1,12 +1,14 @@
 package io.raftkv.adapters.http.socket;
 
 import io.raftkv.adapters.http.options.HttpTls;
+import io.raftkv.application.edge.ConnectionLimit;
 import io.undertow.protocols.ssl.UndertowXnioSsl;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +30,9 @@ import org.xnio.ssl.SslConnection;
  * disconnected, since its connection counts against the limit. Thread-safe.
  */
 final class TlsConnections {
+  /** The type of a connection's first TLS record. No HTTP request begins with this byte. */
+  static final byte HANDSHAKE = 22;
+
   private static final Logger LOG = LogManager.getLogger(TlsConnections.class);
 
   private final HttpTls tls;
@@ -52,8 +57,27 @@ final class TlsConnections {
             .getMap();
   }
 
-  /** Returns the decrypted form of a TCP connection. Called on the connection's I/O thread. */
-  StreamConnection wrap(StreamConnection tcp) {
+  /**
+   * Passes on the decrypted form of a TCP connection, or the connection itself if it is plain and
+   * may be. Called on the connection's I/O thread.
+   */
+  void accept(StreamConnection tcp, ConnectionLimit.Place place, Consumer<StreamConnection> serve) {
+    if (!tls.allowsPlain()) {
+      serve.accept(wrap(tcp));
+      return;
+    }
+    TlsDetection.begin(
+        tcp,
+        HttpListener.IDLE_MILLIS,
+        isTls -> {
+          if (!isTls) {
+            place.markPlain();
+          }
+          serve.accept(isTls ? wrap(tcp) : tcp);
+        });
+  }
+
+  private StreamConnection wrap(StreamConnection tcp) {
     Handshake handshake = new Handshake(tcp);
     ConduitStreamSourceChannel source = tcp.getSourceChannel();
     source.setConduit(new FirstByte(source.getConduit(), handshake, unparsed));
@@ -127,8 +151,6 @@ final class TlsConnections {
    * refuses the others.
    */
   private static final class FirstByte extends AbstractStreamSourceConduit<StreamSourceConduit> {
-    private static final byte HANDSHAKE = 22; // the type of a connection's first TLS record
-
     private final Handshake handshake;
     private final UnparsedRequests unparsed;
     private boolean looked;

@@ -137,6 +137,35 @@ final class TlsConnectionsTest {
   }
 
   @Test
+  void aPortThatAllowsPlainServesBothAndCountsPlain() throws IOException {
+    try (ServedStore both = new ServedStore(new HttpTls(present::get, false, true));
+        RawHttp secured = new RawHttp(both.endpoint.address(), AUTHORITY.context(null));
+        RawHttp plain = new RawHttp(both.endpoint.address(), null)) {
+      for (RawHttp http : List.of(secured, plain, secured, plain)) {
+        assertEquals(201, http.call("PUT", "/keys/a", new byte[100_000]).status());
+        assertEquals(200, http.call("GET", "/health", NO_BODY).status());
+      }
+      assertThrows(SSLException.class, () -> health(both, STRANGER.context(null)));
+      assertEquals(1, both.endpoint.connections().plainAccepted());
+      assertEquals(1, both.endpoint.connections().plainOpen());
+    }
+  }
+
+  @Test
+  void aPlainRequestMayPauseAfterItsFirstByte() throws IOException {
+    try (ServedStore both = new ServedStore(new HttpTls(present::get, false, true));
+        Socket plain = new Socket()) {
+      plain.connect(both.endpoint.address());
+      plain.setSoTimeout(10_000);
+      plain.getOutputStream().write('G');
+      assertEquals(200, health(both, AUTHORITY.context(null)));
+      plain.getOutputStream().write("ET /health HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
+      String answer = new String(plain.getInputStream().readAllBytes(), US_ASCII);
+      assertTrue(answer.contains(" 200 "), answer);
+    }
+  }
+
+  @Test
   void otherProtocolsGetNoResponse() throws IOException {
     try (Socket plain = new Socket()) {
       plain.connect(open.endpoint.address());

@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.link;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
 import java.net.StandardSocketOptions;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
@@ -13,8 +14,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import javax.net.ssl.SSLEngine;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * needed, and again after a failure. Safe for any thread.
  */
 public final class Link implements AutoCloseable {
+  private static final Logger LOG = LogManager.getLogger(Link.class);
+
   static final byte[] MAGIC = "RKVLINK1".getBytes(StandardCharsets.US_ASCII);
 
   /**
@@ -39,6 +46,8 @@ public final class Link implements AutoCloseable {
   private final @Nullable LinkSecurity security;
   private final PeerThreads threads;
   private final AtomicLong ids = new AtomicLong();
+  private final AtomicBoolean callsPlain =
+      new AtomicBoolean(); // so that each change is logged once
   private final Runnable upkeep = this::lookAfter;
   private volatile @Nullable Connection connection;
   private boolean closed; // guarded by this
@@ -116,6 +125,40 @@ public final class Link implements AutoCloseable {
 
   /** Opens a connection of its own for an answer of many parts. Blocks. */
   Wire dial() throws IOException {
+    if (security == null) {
+      return dial(null);
+    }
+    try {
+      Wire secured = dial(security.toNode(host, port));
+      if (callsPlain.getAndSet(false)) {
+        LOG.info("the node at {} is called over TLS now", address);
+      }
+      return secured;
+    } catch (OlderNodeException refused) {
+      if (!security.allowsPlain()) {
+        throw refused;
+      }
+      return dialPlain(refused.getCause());
+    }
+  }
+
+  /** Connects to a node that has refused TLS. The next connection tries TLS again. */
+  private Wire dialPlain(@Nullable Throwable refusal) throws IOException {
+    if (refusal instanceof SocketTimeoutException slow) {
+      throw slow; // a node without TLS refuses at once
+    }
+    Wire plain = dial(null);
+    if (!callsPlain.getAndSet(true)) {
+      LOG.warn(
+          "the node at {} is called without TLS, as tls.allow_plain permits; it has no tls.enabled"
+              + " yet, or a certificate was refused: {}",
+          address,
+          String.valueOf(refusal));
+    }
+    return plain;
+  }
+
+  private Wire dial(@Nullable SSLEngine engine) throws IOException {
     InetSocketAddress address = new InetSocketAddress(host, port);
     if (address.isUnresolved()) {
       throw new UnknownHostException(host);
@@ -125,8 +168,8 @@ public final class Link implements AutoCloseable {
     try {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       channel.socket().connect(address, CONNECT_MILLIS);
-      channel.write(ByteBuffer.wrap(MAGIC));
-      wire = new Wire(channel, security == null ? null : security.toNode(host, port));
+      channel.write(opening(engine));
+      wire = new Wire(channel, engine);
       greet(wire);
       return wire;
     } catch (IOException | RuntimeException e) {
@@ -139,11 +182,29 @@ public final class Link implements AutoCloseable {
     }
   }
 
+  /**
+   * Returns the first bytes of a connection. The hello of TLS is sent together with the magic,
+   * because a port that allows plain connections takes a pause there for a caller without TLS.
+   */
+  private static ByteBuffer opening(@Nullable SSLEngine engine) throws IOException {
+    if (engine == null) {
+      return ByteBuffer.wrap(MAGIC);
+    }
+    ByteBuffer bytes =
+        ByteBuffer.allocate(MAGIC.length + engine.getSession().getPacketBufferSize()).put(MAGIC);
+    engine.beginHandshake();
+    var _ = engine.wrap(ByteBuffer.allocate(0), bytes);
+    return bytes.flip();
+  }
+
   private static void greet(Wire wire) throws IOException {
     try {
       wire.handshake(GREETING_MILLIS);
       Frame hello = wire.read(GREETING_MILLIS);
-      if (hello == null || hello.kind() != Frame.HELLO) {
+      if (hello == null) {
+        throw new SocketTimeoutException("the other node did not greet in time");
+      }
+      if (hello.kind() != Frame.HELLO) {
         throw new IOException("the other node did not greet");
       }
     } catch (IOException e) {

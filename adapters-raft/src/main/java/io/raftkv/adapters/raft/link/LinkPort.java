@@ -7,6 +7,8 @@ import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.util.Arrays;
@@ -23,6 +25,15 @@ public final class LinkPort implements AutoCloseable {
 
   /** The time in which a new connection must say what it is, and finish its handshake. */
   private static final int GREETING_MILLIS = 10_000;
+
+  /**
+   * The time after the magic in which a caller must begin TLS, if it may also go without. A caller
+   * without TLS says nothing until it is greeted, so only silence tells the two apart.
+   */
+  private static final int TLS_BEGINS_MILLIS = 100;
+
+  /** The type of a connection's first TLS record. */
+  private static final byte TLS_HANDSHAKE = 22;
 
   private static final int BACKLOG = 128;
   private static final long PAUSE_NANOS = 10_000_000;
@@ -47,9 +58,11 @@ public final class LinkPort implements AutoCloseable {
      * Serves the connection.
      *
      * @param first the bytes that have been read from it
+     * @param tls whether the connection must use TLS
      * @param ended to be called when the connection ends
      */
-    void serve(SocketChannel connection, byte[] first, Runnable ended) throws IOException;
+    void serve(SocketChannel connection, byte[] first, boolean tls, Runnable ended)
+        throws IOException;
   }
 
   private LinkPort(
@@ -121,18 +134,34 @@ public final class LinkPort implements AutoCloseable {
     try {
       byte[] first = greeting(connection);
       place.speaks();
-      if (Arrays.equals(first, Link.MAGIC)) {
+      boolean isLink = Arrays.equals(first, Link.MAGIC);
+      LinkSecurity used = security;
+      if (used != null
+          && used.allowsPlain()
+          && (isLink ? staysSilent(connection) : first[0] != TLS_HANDSHAKE)) {
+        used = null;
+        place.markPlain();
+      }
+      if (isLink) {
         connection.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        Wire wire = new Wire(connection, security == null ? null : security.fromNode());
+        Wire wire = new Wire(connection, used == null ? null : used.fromNode());
         new Session(wire, place).run();
       } else {
         connection.socket().setSoTimeout(0);
-        olderNodes.serve(connection, first, place::leave);
+        olderNodes.serve(connection, first, used != null, place::leave);
       }
     } catch (IOException | RuntimeException e) {
       LOG.debug("a connection ended before it was used", e);
       close(connection);
       place.leave();
+    }
+  }
+
+  private static boolean staysSilent(SocketChannel connection) throws IOException {
+    connection.configureBlocking(false);
+    try (Selector selector = Selector.open()) {
+      var _ = connection.register(selector, SelectionKey.OP_READ);
+      return selector.select(TLS_BEGINS_MILLIS) == 0;
     }
   }
 

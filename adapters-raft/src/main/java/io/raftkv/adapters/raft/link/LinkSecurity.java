@@ -9,4 +9,7 @@ public interface LinkSecurity {
 
   /** Returns the engine for a connection of another node, which must show a certificate. */
   SSLEngine fromNode();
+
+  /** Returns whether connections without TLS are allowed, too, in both directions. */
+  boolean allowsPlain();
 }

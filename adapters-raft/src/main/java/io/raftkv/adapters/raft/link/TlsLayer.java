@@ -20,7 +20,7 @@ final class TlsLayer {
   private final ByteBuffer plainIn; // ready to be read; confined to the reading thread
   private final ByteBuffer sealedOut; // guarded by the wire's lock
 
-  /** Creates the layer of an engine that knows its role and has not begun its handshake. */
+  /** Creates the layer of an engine that knows its role, and has sent its hello at most. */
   TlsLayer(SSLEngine engine) {
     this.engine = engine;
     int packet = engine.getSession().getPacketBufferSize();
@@ -32,7 +32,9 @@ final class TlsLayer {
   /** Does the handshake. Blocks until it is done, or the timeout. */
   void handshake(Wire wire, long timeoutMillis) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-    engine.beginHandshake();
+    if (engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
+      engine.beginHandshake();
+    }
     HandshakeStatus next = engine.getHandshakeStatus();
     while (next != HandshakeStatus.FINISHED && next != HandshakeStatus.NOT_HANDSHAKING) {
       if (next == HandshakeStatus.NEED_WRAP || next == HandshakeStatus.NEED_TASK) {

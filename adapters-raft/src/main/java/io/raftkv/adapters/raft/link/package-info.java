@@ -8,6 +8,9 @@
  * frame      := length:u32 (of the rest)  kind:u8  id:u64  payload
  * </pre>
  *
+ * <p>A node that also allows plain connections calls with TLS first, and again without if that is
+ * refused. Its port takes a caller for one without TLS if nothing follows the first eight bytes.
+ *
  * <p>An answer has the id of its question. All numbers are big-endian.
  */
 package io.raftkv.adapters.raft.link;

@@ -68,7 +68,8 @@ final class GrpcConnections implements AutoCloseable {
   }
 
   private NettyChannelBuilder secured(NettyChannelBuilder builder) {
-    return security == null
+    // An earlier version cannot allow both, so beside a node that does, it runs without TLS.
+    return security == null || security.allowsPlain()
         ? builder.usePlaintext()
         : builder.useTransportSecurity().sslContext(security.forCalls());
   }

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.raft.peer;
 
-import io.raftkv.adapters.raft.link.LinkPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -22,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Serves nodes of earlier versions, which speak gRPC, during an upgrade. Its server starts with the
  * first such node. It has no port of its own, and gets connections that are open already.
  */
-final class OlderPeers implements LinkPort.OlderNodes, AutoCloseable {
+final class OlderPeers implements AutoCloseable {
   /** The time in which a new connection must finish its TLS handshake and speak gRPC. */
   private static final int HANDSHAKE_SECONDS = 10;
 
@@ -39,8 +38,8 @@ final class OlderPeers implements LinkPort.OlderNodes, AutoCloseable {
     this.security = security;
   }
 
-  @Override
-  public void serve(SocketChannel connection, byte[] first, Runnable ended) throws IOException {
+  /** Serves a connection from which the first bytes have been read. */
+  void serve(SocketChannel connection, byte[] first, Runnable ended) throws IOException {
     GivenConnections connections = start();
     connection.configureBlocking(false);
     NioSocketChannel accepted = new NioSocketChannel(connections, connection);

@@ -11,13 +11,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.nio.channels.SocketChannel;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The port at which other nodes reach this one, for all groups. It serves Raft's messages and our
- * own, and nothing else. With TLS, only nodes get that far.
+ * own, and nothing else. If TLS is required, only nodes get that far.
  */
 public final class PeerEndpoint implements AutoCloseable {
   private static final Logger LOG = LogManager.getLogger(PeerEndpoint.class);
@@ -33,7 +34,8 @@ public final class PeerEndpoint implements AutoCloseable {
   private final @Nullable PeerSecurity security;
   private final PeerThreads threads;
   private final RaftAnswers raft;
-  private final OlderPeers older;
+  private final OlderPeers olderPlain;
+  private final OlderPeers olderOverTls;
   private @Nullable LinkPort port; // guarded by this
 
   /**
@@ -47,7 +49,8 @@ public final class PeerEndpoint implements AutoCloseable {
     this.security = security;
     this.threads = threads;
     raft = new RaftAnswers(groups);
-    older = new OlderPeers(groups, security);
+    olderPlain = new OlderPeers(groups, null);
+    olderOverTls = new OlderPeers(groups, security);
   }
 
   /** Returns the connections of other nodes, and their limit. */
@@ -68,7 +71,7 @@ public final class PeerEndpoint implements AutoCloseable {
       InetSocketAddress address =
           host.isEmpty() ? new InetSocketAddress(number) : new InetSocketAddress(host, number);
       try {
-        port = LinkPort.open(address, limit, security, threads, this::answer, older);
+        port = LinkPort.open(address, limit, security, threads, this::answer, this::serveOlder);
       } catch (IOException | RuntimeException e) {
         BindException taken =
             new BindException(
@@ -83,6 +86,11 @@ public final class PeerEndpoint implements AutoCloseable {
       }
     }
     return port.number();
+  }
+
+  private void serveOlder(SocketChannel connection, byte[] first, boolean tls, Runnable ended)
+      throws IOException {
+    (tls ? olderOverTls : olderPlain).serve(connection, first, ended);
   }
 
   private void answer(Frame question, Answers answers) throws IOException {
@@ -141,6 +149,7 @@ public final class PeerEndpoint implements AutoCloseable {
     if (port != null) {
       port.close();
     }
-    older.close();
+    olderPlain.close();
+    olderOverTls.close();
   }
 }

@@ -32,10 +32,17 @@ public final class PeerSecurity implements LinkSecurity {
 
   private final KeyManager keys;
   private final TrustManager trust;
+  private final boolean allowsPlain;
   private final SSLContext context;
 
-  /** Creates the settings from the node's own certificate and the check of others' certificates. */
+  /** Creates the settings of a node that uses only TLS. */
   public PeerSecurity(KeyManager keys, TrustManager trust) {
+    this(keys, trust, false);
+  }
+
+  /** Creates the settings from the node's own certificate and the check of others' certificates. */
+  public PeerSecurity(KeyManager keys, TrustManager trust, boolean allowsPlain) {
+    this.allowsPlain = allowsPlain;
     this.keys = keys;
     this.trust = trust;
     try {
@@ -45,6 +52,11 @@ public final class PeerSecurity implements LinkSecurity {
       throw new IllegalStateException("every JDK has TLS 1.3", e);
     }
     context.getServerSessionContext().setSessionTimeout((int) NO_TICKETS.toSeconds());
+  }
+
+  @Override
+  public boolean allowsPlain() {
+    return allowsPlain;
   }
 
   @Override

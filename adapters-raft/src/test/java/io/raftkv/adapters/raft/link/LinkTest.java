@@ -44,7 +44,7 @@ final class LinkTest {
             null,
             threads,
             this::answer,
-            (connection, first, ended) -> connection.close());
+            (connection, first, tls, ended) -> connection.close());
     link = new Link("127.0.0.1:" + port.number(), null, threads);
   }
 
@@ -142,7 +142,7 @@ final class LinkTest {
             null,
             threads,
             this::answer,
-            (connection, first, ended) -> connection.close())) {
+            (connection, first, tls, ended) -> connection.close())) {
       assertEquals(2, ask(ECHO, new byte[2]).join().length);
       assertEquals(number, again.number());
     }

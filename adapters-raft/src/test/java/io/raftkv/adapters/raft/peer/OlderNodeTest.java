@@ -46,7 +46,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** During an upgrade, this version calls nodes of earlier ones, whose port speaks gRPC only. */
 final class OlderNodeTest {
@@ -123,14 +123,14 @@ final class OlderNodeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void allCallsReachIt(boolean tls) throws Exception {
+  @CsvSource({"false, false", "true, false", "true, true"})
+  void allCallsReachIt(boolean tls, boolean allowsPlain) throws Exception {
     PeerSecurity security =
         tls
             ? new PeerSecurity(
-                AUTHORITY.issue(CertificateWish.node("n1")).keys(), AUTHORITY.trust())
+                AUTHORITY.issue(CertificateWish.node("n1")).keys(), AUTHORITY.trust(), allowsPlain)
             : null;
-    String address = start(security);
+    String address = start(allowsPlain ? null : security);
     PeerMessage asked = new PeerMessage.AskTerm(CLUSTER);
     PeerCalls calls = nodes.calls(security);
     assertEquals(asked, calls.call(address, asked, PATIENCE).join());

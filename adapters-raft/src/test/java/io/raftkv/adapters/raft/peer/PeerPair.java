@@ -12,6 +12,7 @@ final class PeerPair implements AutoCloseable {
 
   private final PeerThreads threads = new PeerThreads();
   private final List<Runnable> opened = new ArrayList<>();
+  private final List<PeerEndpoint> endpoints = new ArrayList<>();
   private int port;
 
   /** Opens a port whose only group has this handler. */
@@ -24,7 +25,13 @@ final class PeerPair implements AutoCloseable {
   void serve(PeerGroups groups, @Nullable PeerSecurity security) throws IOException {
     PeerEndpoint endpoint = new PeerEndpoint(groups, security, threads);
     opened.add(endpoint::close);
+    endpoints.add(endpoint);
     port = endpoint.listen(LOOPBACK, 0);
+  }
+
+  /** Returns the number of plain connections that the latest port has counted. */
+  long plainAccepted() {
+    return endpoints.getLast().connections().plainAccepted();
   }
 
   int port() {

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.peer;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -38,6 +39,7 @@ final class PeerSecurityTest {
   private static final TestAuthority OTHER = TestAuthority.named("other");
   private static final Identity NODE = AUTHORITY.issue(CertificateWish.node("n1"));
   private static final PeerSecurity SECURITY = new PeerSecurity(NODE.keys(), AUTHORITY.trust());
+  private static final PeerSecurity BOTH = new PeerSecurity(NODE.keys(), AUTHORITY.trust(), true);
   private static final PeerMessage QUESTION = new PeerMessage.AskTerm(new UUID(1, 2));
 
   private final PeerPair nodes = new PeerPair();
@@ -112,6 +114,46 @@ final class PeerSecurityTest {
     serve(null);
     refused("127.0.0.1", SECURITY);
     assertEquals(QUESTION, ask("127.0.0.1", null));
+  }
+
+  @Test
+  void aPortThatAllowsPlainServesAllNodesAndCountsPlain() throws IOException {
+    serve(BOTH);
+    assertEquals(QUESTION, ask("127.0.0.1", SECURITY));
+    assertEquals(QUESTION, ask("127.0.0.1", BOTH));
+    assertEquals(0, nodes.plainAccepted());
+    assertEquals(QUESTION, ask("127.0.0.1", null));
+    assertEquals(1, nodes.plainAccepted());
+  }
+
+  @Test
+  void aPortThatAllowsPlainServesTheGrpcOfEarlierVersions() throws IOException {
+    serve(BOTH);
+    for (PeerSecurity as : new PeerSecurity[] {SECURITY, null}) {
+      try (GrpcConnections grpc = new GrpcConnections(as)) {
+        byte[] answer =
+            new GrpcLine(nodes.address(), grpc).ask("", QUESTION.toBytes(), PATIENCE).join();
+        assertArrayEquals(QUESTION.toBytes(), answer);
+      }
+      assertEquals(as == null ? 1 : 0, nodes.plainAccepted());
+    }
+  }
+
+  @Test
+  void aNodeThatAllowsPlainCallsAllNodes() throws IOException {
+    assertEquals(QUESTION, ask("127.0.0.1", BOTH));
+    serve(null);
+    assertEquals(QUESTION, ask("127.0.0.1", BOTH));
+  }
+
+  /** Otherwise the last restart of the first round would end the cluster's quorum. */
+  @Test
+  void aRefusedCertificateShowsAsAPlainConnectionWhileThoseAreAllowed() throws IOException {
+    serve(BOTH);
+    Identity stranger = OTHER.issue(CertificateWish.node("n2"));
+    assertEquals(
+        QUESTION, ask("127.0.0.1", new PeerSecurity(stranger.keys(), AUTHORITY.trust(), true)));
+    assertEquals(1, nodes.plainAccepted());
   }
 
   @Test

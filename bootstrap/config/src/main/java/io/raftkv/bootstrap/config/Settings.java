@@ -9,10 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/**
- * The settings of a server, except those of shards, the write-ahead log, the cache and the backups,
- * which have classes of their own.
- */
+/** The settings of a server, except those with classes of their own: see {@link #all}. */
 public final class Settings {
   private static final SettingTable TABLE = new SettingTable();
 
@@ -393,6 +390,7 @@ public final class Settings {
         ShardSettings.TABLE,
         WalSettings.TABLE,
         CacheSettings.TABLE,
+        TransitionSettings.TABLE,
         EncryptionSettings.TABLE,
         BackupSettings.TABLE);
   }

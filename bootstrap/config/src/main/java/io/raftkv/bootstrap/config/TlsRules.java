@@ -14,10 +14,18 @@ final class TlsRules {
           Settings.TLS_CLIENTS,
           "without TLS no client shows a certificate; set tls.enabled as well");
     }
+    boolean mixed = TransitionSettings.allowsPlain(configuration);
+    if (configuration.value(Settings.TLS_CLIENTS) && mixed) {
+      throw fault(
+          configuration,
+          Settings.TLS_CLIENTS,
+          "with tls.allow_plain a client could connect without a certificate; set tls.enable_mtls"
+              + " when you remove tls.allow_plain");
+    }
     boolean plain =
         configuration.value(Settings.JOIN_ADDR).stream()
             .anyMatch(member -> !"https".equals(URI.create(member).getScheme()));
-    if (enabled && plain) {
+    if (enabled && !mixed && plain) {
       throw fault(
           configuration,
           Settings.JOIN_ADDR,

@@ -210,6 +210,7 @@ final class ConfigSourceTest {
         "--server.grpc-addr=x       | flag --server.grpc-addr: server.grpc_addr must be host:port",
         "--tls.enable-mtls           | flag --tls.enable-mtls: tls.enable_mtls: without TLS no"
             + " client",
+        "--tls --tls.enable-mtls --tls.allow-plain | tls.enable_mtls: with tls.allow_plain a client",
         "--tls --raft.enabled --raft.join-addr=http://h:1 | raft.join_addr: with tls.enabled the"
             + " members",
         "--raft.bootstrap           | flag --raft.bootstrap: raft.bootstrap: a node alone has no"

@@ -2,6 +2,7 @@ package io.raftkv.bootstrap.doctor;
 
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.tls.NodeTls;
 import io.raftkv.bootstrap.tls.TlsFault;
 import java.io.IOException;
@@ -91,11 +92,13 @@ final class PeersCheck implements Check {
       }
       return reached(peer, address, way, tls.isPresent());
     } catch (SSLException e) {
-      return Finding.fail(
-          peer,
-          "the TLS handshake with " + address + " failed: " + e.getMessage(),
+      String text = "the TLS handshake with " + address + " failed: " + e.getMessage();
+      String advice =
           "set tls.enabled on both nodes; each certificate must name its host, and come from an"
-              + " authority in the other node's tls.ca_file");
+              + " authority in the other node's tls.ca_file";
+      return TransitionSettings.allowsPlain(settings)
+          ? Finding.warn(peer, text + "; the nodes will connect without TLS", advice)
+          : Finding.fail(peer, text, advice);
     } catch (SocketTimeoutException e) {
       return Finding.fail(
           peer,

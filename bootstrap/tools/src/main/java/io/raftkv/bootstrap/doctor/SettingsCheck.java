@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.doctor;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TransitionSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ final class SettingsCheck implements Check {
   @Override
   public List<Finding> look() {
     access();
+    transition();
     if (settings.value(Settings.RAFT_ENABLED)) {
       cluster();
     } else if (!settings.value(Settings.SYNC_ON_WRITE)) {
@@ -78,6 +80,21 @@ final class SettingsCheck implements Check {
           Settings.JWT_SECRET.name(),
           "it is so short that it can be guessed, which makes anyone an admin",
           "use the output of openssl rand -base64 32, the same on all nodes");
+    }
+  }
+
+  private void transition() {
+    if (TransitionSettings.allowsAnonymous(settings)) {
+      warn(
+          TransitionSettings.ALLOW_ANONYMOUS.name(),
+          "requests without credentials can read, change and delete every key",
+          "remove it once all clients send credentials");
+    }
+    if (TransitionSettings.allowsPlain(settings)) {
+      warn(
+          TransitionSettings.ALLOW_PLAIN.name(),
+          "all ports also accept plain connections, even from nodes without a certificate",
+          "remove it once all nodes have tls.enabled, and raftkv_plain_connections stays 0");
     }
   }
 

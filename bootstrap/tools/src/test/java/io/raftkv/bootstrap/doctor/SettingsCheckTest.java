@@ -48,6 +48,14 @@ final class SettingsCheckTest {
   }
 
   @Test
+  void anUnfinishedSwitchIsAWarning() {
+    assertEquals("WARN tls.allow_plain", look(LOCAL, "--tls", "--tls.allow-plain"));
+    assertEquals(
+        "WARN auth.allow_anonymous",
+        look(LOCAL, "--auth", "--auth-jwt-secret", SECRET, "--auth.allow-anonymous"));
+  }
+
+  @Test
   void unsyncedWritesAreAWarningOnlyOnAStandaloneServer() {
     assertEquals("WARN storage.sync_on_write", look(LOCAL, "--storage.sync-on-write=false"));
     assertEquals("OK settings", look(LOCAL, "--raft.enabled", "--storage.sync-on-write=false"));

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc.etcd;
 
+import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.application.api.Cluster;
@@ -27,27 +28,27 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   /** The name under which nodes tell each other the address of this API. */
   static final String API = "etcd";
 
+  /**
+   * Whether the current call came over TLS. The members' URLs get the scheme of the call, so that
+   * the list changes no client's scheme while nodes accept both.
+   */
+  static final Context.Key<Boolean> OVER_TLS = Context.keyWithDefault("over TLS", false);
+
   private final Heads heads;
   private final Cluster cluster;
-  private final String scheme;
 
-  /**
-   * Creates the service.
-   *
-   * @param scheme http or https, which all nodes use alike
-   */
-  ClusterService(Heads heads, Cluster cluster, String scheme) {
+  ClusterService(Heads heads, Cluster cluster) {
     this.heads = heads;
     this.cluster = cluster;
-    this.scheme = scheme;
   }
 
   @Override
   public void memberList(MemberListRequest request, StreamObserver<MemberListResponse> client) {
+    String scheme = scheme();
     Answer.of(
         client,
         _ ->
-            members()
+            members(scheme)
                 .thenApply(
                     members ->
                         MemberListResponse.newBuilder()
@@ -56,18 +57,22 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                             .build()));
   }
 
-  private CompletableFuture<List<Member>> members() {
+  private static String scheme() {
+    return OVER_TLS.get() ? "https" : "http";
+  }
+
+  private CompletableFuture<List<Member>> members(String scheme) {
     return cluster
         .members()
         .thenApply(
             members -> {
               List<Member> shown = new ArrayList<>();
-              members.forEach(member -> shown.add(shown(member)));
+              members.forEach(member -> shown.add(shown(member, scheme)));
               return shown;
             });
   }
 
-  private Member shown(Cluster.Member member) {
+  private static Member shown(Cluster.Member member, String scheme) {
     Member.Builder shown =
         Member.newBuilder()
             .setID(Heads.id(member.id()))
@@ -115,11 +120,12 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void memberRemove(
       MemberRemoveRequest request, StreamObserver<MemberRemoveResponse> client) {
+    String scheme = scheme();
     Answer.of(
         client,
         _ ->
             change(cluster, request.getID(), Faults.MEMBER_NOT_FOUND, Cluster::remove)
-                .thenCompose(_ -> members())
+                .thenCompose(_ -> members(scheme))
                 .thenApply(
                     members ->
                         MemberRemoveResponse.newBuilder()

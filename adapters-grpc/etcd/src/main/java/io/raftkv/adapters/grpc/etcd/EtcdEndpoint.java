@@ -4,14 +4,18 @@ import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.raftkv.adapters.grpc.CallMemory;
 import io.raftkv.adapters.grpc.CallMeter;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcObserver;
+import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.adapters.grpc.ReadableRequests;
 import io.raftkv.adapters.grpc.RenewedSslContext;
 import io.raftkv.adapters.grpc.ServerSockets;
+import io.raftkv.adapters.grpc.TlsDetection;
 import io.raftkv.application.edge.ConnectionLimit;
 import io.raftkv.application.edge.UseCases;
 import java.io.IOException;
@@ -21,6 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The server for clients of etcd: gRPC, and JSON over HTTP/1.1, on one port. It is started and
@@ -77,8 +83,7 @@ public final class EtcdEndpoint {
                 new KvService(heads, reads),
                 watches,
                 new LeaseService(heads),
-                new ClusterService(
-                    heads, useCases.cluster(), options.tls() == null ? "http" : "https"),
+                new ClusterService(heads, useCases.cluster()),
                 new MaintenanceService(heads, useCases, new WholeStore(heads, scans)),
                 new LockService(heads),
                 new ElectionService(heads, reads),
@@ -96,13 +101,7 @@ public final class EtcdEndpoint {
             .keepAliveTimeout(KEEPALIVE_ANSWER.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveTime(PINGS_LEAST_APART.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
-            .protocolNegotiator(
-                new ProtocolSwitch(
-                    // Clients of gRPC know only h2. All others are served by HTTP/1.1.
-                    options.tls() == null
-                        ? null
-                        : new RenewedSslContext(options.tls(), "http/1.1", "h2"),
-                    pipeline -> JsonConnection.addTo(pipeline, json)));
+            .protocolNegotiator(negotiator(options.tls(), json));
     services.forEach(builder::addService);
     sockets.addTo(builder);
     EtcdEndpoint endpoint = new EtcdEndpoint(builder.build(), sockets, watches);
@@ -116,6 +115,18 @@ public final class EtcdEndpoint {
           e);
     }
     return endpoint;
+  }
+
+  private static ProtocolNegotiator negotiator(@Nullable GrpcTls tls, JsonServer json) {
+    Consumer<ChannelPipeline> http1 = pipeline -> JsonConnection.addTo(pipeline, json);
+    ProtocolSwitch plain = new ProtocolSwitch(null, http1);
+    if (tls == null) {
+      return plain;
+    }
+    // Clients of gRPC know only h2. All others are served by HTTP/1.1.
+    ProtocolSwitch secured =
+        new ProtocolSwitch(new RenewedSslContext(tls, "http/1.1", "h2"), http1);
+    return tls.allowsPlain() ? new TlsDetection(secured, plain) : secured;
   }
 
   private static List<ServerServiceDefinition> services(

@@ -136,8 +136,12 @@ final class Gate implements ServerInterceptor {
 
   private static <Q, R> ServerCall.Listener<Q> start(
       Visit visit, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    boolean overTls = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null;
     return Contexts.interceptCall(
-        Context.current().withValue(Visit.CURRENT, visit), call, headers, next);
+        Context.current().withValues(Visit.CURRENT, visit, ClusterService.OVER_TLS, overTls),
+        call,
+        headers,
+        next);
   }
 
   private static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Status why) {

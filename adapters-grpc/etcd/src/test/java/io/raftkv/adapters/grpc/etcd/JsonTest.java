@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.grpc.GrpcTls;
+import io.raftkv.application.api.Cluster;
+import io.raftkv.protocol.etcd.ClusterGrpc;
+import io.raftkv.protocol.etcd.MemberListRequest;
 import io.raftkv.testkit.tls.CertificateWish;
 import io.raftkv.testkit.tls.TestAuthority;
 import java.io.BufferedReader;
@@ -15,6 +18,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -147,6 +151,38 @@ final class JsonTest {
               HttpResponse.BodyHandlers.ofString());
       assertEquals(HttpClient.Version.HTTP_1_1, version.version());
       assertEquals(JsonServer.VERSION, version.body());
+    }
+  }
+
+  @Test
+  void aPortThatAllowsPlainListsTheMembersWithTheSchemeOfTheCall() throws Exception {
+    TestAuthority authority = TestAuthority.named("authority");
+    SSLContext own = authority.context(authority.issue(CertificateWish.server()));
+    try (ServedEtcd both = new ServedEtcd(false, new GrpcTls(() -> own, false, true));
+        HttpClient any = HttpClient.newBuilder().sslContext(authority.context(null)).build()) {
+      both.cluster.members =
+          List.of(new Cluster.Member("n1", "n1:7000", true, "leader", null, "1", 9, 9, 0, null));
+      for (String scheme : List.of("https://", "http://")) {
+        URI list =
+            URI.create(
+                scheme
+                    + "localhost:"
+                    + both.endpoint.address().getPort()
+                    + "/v3/cluster/member/list");
+        String members =
+            any.send(
+                    HttpRequest.newBuilder(list)
+                        .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                        .build(),
+                    HttpResponse.BodyHandlers.ofString())
+                .body();
+        assertTrue(members.contains("[\"" + scheme), members);
+      }
+      var overGrpc =
+          ClusterGrpc.newBlockingStub(both.channel)
+              .memberList(MemberListRequest.getDefaultInstance());
+      assertTrue(overGrpc.getMembers(0).getPeerURLs(0).startsWith("http://"), overGrpc::toString);
+      assertEquals(2, both.endpoint.connections().plainAccepted());
     }
   }
 }

@@ -1,0 +1,35 @@
+package io.raftkv.bootstrap.config;
+
+/** The settings with which a running cluster switches access control and TLS on or off. */
+public final class TransitionSettings {
+  static final SettingTable TABLE = new SettingTable();
+
+  /** Whether a node with access control also serves requests without credentials. */
+  public static final Setting<Boolean> ALLOW_ANONYMOUS =
+      TABLE.plain(
+          "auth.allow_anonymous",
+          SettingType.BOOL,
+          "false",
+          "with auth.enabled, also serve requests without credentials, until all clients have"
+              + " some");
+
+  /** Whether a node with TLS also accepts and makes plain connections. */
+  public static final Setting<Boolean> ALLOW_PLAIN =
+      TABLE.plain(
+          "tls.allow_plain",
+          SettingType.BOOL,
+          "false",
+          "with tls.enabled, also allow plain connections, until all nodes and clients use TLS");
+
+  private TransitionSettings() {}
+
+  /** Returns whether the node has access control, and also serves requests without credentials. */
+  public static boolean allowsAnonymous(Configuration configuration) {
+    return configuration.value(Settings.AUTH_ENABLED) && configuration.value(ALLOW_ANONYMOUS);
+  }
+
+  /** Returns whether the node has TLS, and also allows plain connections. */
+  public static boolean allowsPlain(Configuration configuration) {
+    return configuration.value(Settings.TLS_ENABLED) && configuration.value(ALLOW_PLAIN);
+  }
+}
