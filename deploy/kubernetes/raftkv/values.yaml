@@ -55,6 +55,9 @@ auth:
   enabled: null
   # The name of your secret with the keys jwt_secret, admin_password and cluster_token.
   existingSecret: ""
+  # Whether requests without credentials are still served. Set this with enabled on a running release, and remove it
+  # once all clients send credentials.
+  allowAnonymous: false
 
 tls:
   # Whether all ports accept only TLS. If unset, they do not, and the chart refuses existingSecret.
@@ -64,6 +67,9 @@ tls:
   existingSecret: ""
   # Whether clients must also show certificates. This needs enabled: true.
   clientCertificates: false
+  # Whether all ports also accept plain connections. Set this with enabled on a running release, and remove it once all
+  # pods and clients use TLS.
+  allowPlain: false
 
 encryption:
   # Whether the data on the volumes are encrypted. If unset, they are as soon as existingSecret is set. To switch

@@ -190,9 +190,13 @@ spec:
                   properties:
                     enabled:
                       description: >-
-                        Whether all ports accept only TLS. A change restarts all nodes at once. Default: false; with
+                        Whether all ports use TLS. A change restarts the nodes one by one, twice. Default: false; with
                         existingSecret or extraHosts, you must set it.
                       type: boolean
+                    allowPlain:
+                      description: With enabled, whether all ports also accept plain connections, while clients move.
+                      type: boolean
+                      default: false
                     existingSecret:
                       description: >-
                         Your Secret with tls.crt, tls.key and ca.crt, valid for NAME.NAMESPACE.svc and
@@ -237,9 +241,13 @@ spec:
                   properties:
                     enabled:
                       description: >-
-                        Whether clients need credentials. A change restarts all nodes at once. Default: false; with
+                        Whether clients need credentials. A change restarts the nodes one by one. Default: false; with
                         existingSecret, you must set it.
                       type: boolean
+                    allowAnonymous:
+                      description: With enabled, whether requests without credentials are served, while clients move.
+                      type: boolean
+                      default: false
                     existingSecret:
                       description: >-
                         Your Secret with admin_password, jwt_secret and cluster_token. If empty, the operator creates

@@ -18,7 +18,7 @@ spec:
     - name: grpc
       port: 9090
       targetPort: grpc
-      {{- if not .Values.tls.enabled }}
+      {{- if or (not .Values.tls.enabled) .Values.tls.allowPlain }}
       appProtocol: kubernetes.io/h2c
       {{- end }}
     - {name: etcd, port: 2379, targetPort: etcd}

@@ -19,6 +19,9 @@
 {{- $tokenVolume := "vault.hashicorp.com/agent-service-account-token-volume-name" }}
 {{- $injected := regexMatch "^(1|t|T|true|True|TRUE)$" (get $annotations "vault.hashicorp.com/agent-inject" | toString) }}
 {{- $vaultToken := and $injected (not (hasKey $annotations $tokenVolume)) }}
+{{- if and .Values.tls.enabled .Values.tls.clientCertificates .Values.tls.allowPlain }}
+{{- fail "with tls.allowPlain a client could connect without a certificate; set tls.clientCertificates when you remove tls.allowPlain" }}
+{{- end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -113,7 +116,7 @@ spec:
             - {name: RAFTKV_RAFT__RAFT_ADDR, value: "$(POD_NAME).{{ $name }}-peers.{{ .Release.Namespace }}.svc:7000"}
             - {name: RAFTKV_RAFT__INITIAL_CLUSTER, value: {{ include "raftkv.initialCluster" . | quote }}}
             # New nodes join the cluster through this address, and so do nodes that lost their volume.
-            - {name: RAFTKV_RAFT__JOIN_ADDR, value: "{{ include "raftkv.scheme" . }}://{{ $name }}.{{ .Release.Namespace }}.svc:8080"}
+            - {name: RAFTKV_RAFT__JOIN_ADDR, value: "{{ include "raftkv.scheme" . }}://{{ $name }}.{{ .Release.Namespace }}.svc:8080{{ if and .Values.tls.enabled .Values.tls.allowPlain }},http://{{ $name }}.{{ .Release.Namespace }}.svc:8080{{ end }}"}
             {{- if .Values.auth.enabled }}
             - {name: RAFTKV_AUTH__ENABLED, value: "true"}
             - name: RAFTKV_AUTH__JWT_SECRET
@@ -122,12 +125,18 @@ spec:
               valueFrom: {secretKeyRef: {name: {{ .Values.auth.existingSecret }}, key: admin_password}}
             - name: RAFTKV_RAFT__CLUSTER_TOKEN
               valueFrom: {secretKeyRef: {name: {{ .Values.auth.existingSecret }}, key: cluster_token}}
+            {{- if .Values.auth.allowAnonymous }}
+            - {name: RAFTKV_AUTH__ALLOW_ANONYMOUS, value: "true"}
+            {{- end }}
             {{- end }}
             {{- if .Values.tls.enabled }}
             - {name: RAFTKV_TLS__ENABLED, value: "true"}
             - {name: RAFTKV_TLS__CERT_FILE, value: /etc/raftkv/tls/tls.crt}
             - {name: RAFTKV_TLS__KEY_FILE, value: /etc/raftkv/tls/tls.key}
             - {name: RAFTKV_TLS__CA_FILE, value: /etc/raftkv/tls/ca.crt}
+            {{- if .Values.tls.allowPlain }}
+            - {name: RAFTKV_TLS__ALLOW_PLAIN, value: "true"}
+            {{- end }}
             {{- if .Values.tls.clientCertificates }}
             - {name: RAFTKV_TLS__ENABLE_MTLS, value: "true"}
             {{- end }}

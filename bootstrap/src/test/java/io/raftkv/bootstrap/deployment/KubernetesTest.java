@@ -23,6 +23,7 @@ import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TransitionSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -135,6 +136,20 @@ final class KubernetesTest {
     assertEquals(7, node.value(Settings.READ_TIMEOUT).toSeconds());
     assertEquals("https://minio.example:9000", node.value(BackupSettings.S3_ENDPOINT));
     assertEquals(2_000_000, node.value(Settings.SNAPSHOT_EVERY));
+  }
+
+  @Test
+  void aReleaseThatSwitchesServesOldAndNewClients() throws IOException {
+    String tls = "tls: {enabled: true, existingSecret: b, allowPlain: true";
+    String values = "auth: {enabled: true, existingSecret: a, allowAnonymous: true}\n" + tls + "}";
+    Configuration node =
+        settings(pod(Chart.objects(Chart.render("raftkv", values)), "raftkv"), "raftkv-0");
+    assertTrue(TransitionSettings.allowsAnonymous(node) && TransitionSettings.allowsPlain(node));
+    assertEquals(
+        List.of("https://raftkv.raftkv.svc:8080", "http://raftkv.raftkv.svc:8080"),
+        node.value(Settings.JOIN_ADDR));
+    assertThrows(
+        RuntimeException.class, () -> Chart.render("raftkv", tls + ", clientCertificates: true}"));
   }
 
   @Test

@@ -40,6 +40,37 @@ public record ClusterSpec(
   /** The folder at which the pods mount the claim for backups. */
   public static final String BACKUP_FOLDER = "/backups";
 
+  /** Returns this spec with other settings of TLS. */
+  public ClusterSpec withTls(Tls other) {
+    return new ClusterSpec(
+        version,
+        image,
+        replicas,
+        storage,
+        resources,
+        config,
+        extraEnv,
+        other,
+        auth,
+        users,
+        backup,
+        restore,
+        encryption,
+        service,
+        networkPolicy,
+        antiAffinity,
+        nodeSelector,
+        tolerations,
+        priorityClassName,
+        serviceAccountName,
+        podAnnotations,
+        podLabels,
+        minReadySeconds,
+        preStopSeconds,
+        replaceAfter,
+        paused);
+  }
+
   /** The image of the server, without its tag. */
   public record Image(
       String repository, String pullPolicy, List<LocalObjectReference> pullSecrets) {}
@@ -54,6 +85,7 @@ public record ClusterSpec(
   /** The settings of TLS, and of the operator's authority. */
   public record Tls(
       boolean enabled,
+      boolean allowPlain,
       String existingSecret,
       String validity,
       @Nullable String renewBefore,
@@ -63,10 +95,16 @@ public record ClusterSpec(
     public boolean usesOwnAuthority() {
       return enabled && existingSecret.isEmpty();
     }
+
+    /** Returns these settings for nodes that accept both TLS and plain connections. */
+    public Tls allowingBoth() {
+      return new Tls(
+          true, true, existingSecret, validity, renewBefore, authorityValidity, extraHosts);
+    }
   }
 
   /** The settings of access control. */
-  public record Auth(boolean enabled, String existingSecret) {}
+  public record Auth(boolean enabled, boolean allowAnonymous, String existingSecret) {}
 
   /** A user that becomes a {@link RaftKVUser}. */
   public record User(

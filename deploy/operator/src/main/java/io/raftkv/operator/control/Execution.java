@@ -62,7 +62,7 @@ record Execution(
 
   private Pod pod(Step.CreatePod step) {
     Ledger ledger = situation.ledger();
-    Pods pods = new Pods(scope.names(), scope.spec());
+    Pods pods = new Pods(scope.names(), situation.spec());
     if (ledger.next() != null && ledger.next().number() == step.timeline()) {
       return pods.founder(ledger.next(), step.ordinal(), situation.shape());
     }

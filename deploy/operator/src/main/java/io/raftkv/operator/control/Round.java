@@ -12,6 +12,7 @@ import io.raftkv.operator.plan.Problem;
 import io.raftkv.operator.plan.Shape;
 import io.raftkv.operator.plan.Situation;
 import io.raftkv.operator.plan.Step;
+import io.raftkv.operator.plan.TlsSwitch;
 import io.raftkv.operator.shape.Names;
 import io.raftkv.operator.shape.Pods;
 import io.raftkv.operator.store.StoreFault;
@@ -64,7 +65,8 @@ final class Round {
     Ledger read = file.read(inventory);
     upkeep.surround(read, memory);
     secrets.provide(read);
-    Observer observer = new Observer(scope, inventory, secrets.client(clients, read));
+    Observer observer =
+        new Observer(scope, inventory, secrets.client(clients, read, inventory.pods().values()));
     Map<Integer, Sighting> sightings = observe(observer, inventory, read);
     Sighting serving =
         sightings.getOrDefault(read.serving() == null ? 0 : read.serving().number(), Sighting.NONE);
@@ -72,17 +74,18 @@ final class Round {
     if (!ledger.equals(read)) {
       file.write(ledger);
     }
-    Pods pods = new Pods(scope.names(), scope.spec());
+    Map<Integer, NodeSet> timelines = new HashMap<>();
+    sightings.forEach((number, sighting) -> timelines.put(number, sighting.nodes()));
+    ClusterSpec next = TlsSwitch.nextSpec(scope.spec(), ledger, timelines);
+    Pods pods = new Pods(scope.names(), next);
     Shape shape = pods.shape(secrets.fingerprint());
     Supplier<String> checkRevision = () -> pods.checkRevision(shape, secrets.restoreFingerprint());
     boolean restores =
         ledger.serving() == null
             || !ledger.serving().request().equals(scope.spec().restore().request());
-    Map<Integer, NodeSet> timelines = new HashMap<>();
-    sightings.forEach((number, sighting) -> timelines.put(number, sighting.nodes()));
     Situation situation =
         new Situation(
-            scope.spec(),
+            next,
             shape,
             secrets.obstacle(restores && !scope.spec().restore().from().isEmpty()),
             ledger,

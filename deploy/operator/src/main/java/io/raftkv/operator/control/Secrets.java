@@ -1,16 +1,19 @@
 package io.raftkv.operator.control;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.raftkv.operator.api.ClusterSpec;
 import io.raftkv.operator.plan.Ledger;
 import io.raftkv.operator.plan.Problem;
 import io.raftkv.operator.shape.Environment;
 import io.raftkv.operator.shape.Names;
+import io.raftkv.operator.shape.Pods;
 import io.raftkv.operator.store.StoreClient;
 import io.raftkv.operator.tls.Pem;
 import io.raftkv.operator.tls.Renewal;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -177,14 +180,9 @@ final class Secrets {
     return entries(spec.restore().existingSecret()).toString();
   }
 
-  /** Returns the client for the nodes of the present spec, and of the proven one. */
-  StoreClient client(StoreClients clients, Ledger ledger) {
-    String authorities =
-        specs(ledger)
-            .filter(inUse -> inUse.tls().enabled())
-            .map(inUse -> entries(names.tlsSecret(inUse)).getOrDefault(AUTHORITIES, ""))
-            .distinct()
-            .collect(Collectors.joining("\n"));
+  /** Returns the client for the nodes of the present spec, of the proven one, and of the pods. */
+  StoreClient client(StoreClients clients, Ledger ledger, Collection<Pod> pods) {
+    String authorities = authorities(specs(ledger), pods);
     String password =
         specs(ledger)
             .map(inUse -> entries(names.authSecret(inUse)).get(ADMIN_PASSWORD))
@@ -194,9 +192,21 @@ final class Secrets {
     return clients.of(names, authorities, password);
   }
 
-  /** Returns the authorities that clients must trust; null without TLS. */
-  @Nullable String authorities() {
-    return spec.tls().enabled() ? entries(names.tlsSecret(spec)).get(AUTHORITIES) : null;
+  /** Returns the authorities that clients of these pods must trust; null without TLS. */
+  @Nullable String authorities(Collection<Pod> pods) {
+    String authorities = authorities(Stream.of(spec), pods);
+    return authorities.isEmpty() ? null : authorities;
+  }
+
+  /** A pod may have its certificate from a spec that was changed before all nodes had it. */
+  private String authorities(Stream<ClusterSpec> specs, Collection<Pod> pods) {
+    return Stream.concat(
+            specs.filter(inUse -> inUse.tls().enabled()).map(names::tlsSecret),
+            Pods.tlsSecrets(pods).sorted())
+        .map(name -> entries(name).get(AUTHORITIES))
+        .filter(Objects::nonNull)
+        .distinct()
+        .collect(Collectors.joining("\n"));
   }
 
   /** Returns when the nodes' certificate ends; null if they have none. */

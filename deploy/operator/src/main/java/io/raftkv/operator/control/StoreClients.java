@@ -3,6 +3,7 @@ package io.raftkv.operator.control;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.raftkv.operator.plan.Transport;
 import io.raftkv.operator.shape.Names;
 import io.raftkv.operator.shape.Pods;
 import io.raftkv.operator.store.StoreClient;
@@ -36,8 +37,13 @@ public final class StoreClients {
       return null;
     }
     String host = address.contains(":") ? "[" + address + "]" : address;
+    // A user who takes TLS back halfway may have deleted the Secret of the certificate already.
+    Transport transport = Pods.transport(pod);
+    boolean tls =
+        transport == Transport.TLS || (transport == Transport.BOTH && client.hasAuthorities());
     return client.at(
-        URI.create((Pods.hasTls(pod) ? "https://" : "http://") + host + ":" + Names.HTTP_PORT),
-        pod.getMetadata().getUid());
+        URI.create((tls ? "https://" : "http://") + host + ":" + Names.HTTP_PORT),
+        pod.getMetadata().getUid(),
+        Pods.hasAuth(pod));
   }
 }

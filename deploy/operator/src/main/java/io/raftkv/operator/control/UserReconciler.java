@@ -2,6 +2,7 @@ package io.raftkv.operator.control;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.javaoperatorsdk.operator.api.reconciler.Cleaner;
@@ -128,11 +129,12 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
       }
       ensured.put(user.getMetadata().getUid(), state);
     }
+    List<Pod> pods = servingPods(scope);
+    String url = scope.names().url(new Pods(scope.names(), scope.spec()).needTls(pods));
     kube.write(
         secret,
         credentials.metadata(user),
-        credentials.entries(
-            user.username(), scope.names().url(scope.spec()), secrets.authorities()));
+        credentials.entries(user.username(), url, secrets.authorities(pods)));
     return new Outcome(
         true,
         "CredentialsValid",
@@ -189,10 +191,15 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
         .filter(other -> !other.isMarkedForDeletion() && other.username().equals(user.username()));
   }
 
+  private static List<Pod> servingPods(Scope scope) {
+    return scope.kube().pods(scope.names().labels(timeline(scope.cluster())));
+  }
+
   /** Returns the accounts at a node that serves; null if there is none. */
   private @Nullable Accounts accounts(Scope scope, Secrets secrets) {
-    StoreClient client = secrets.client(clients, Ledger.EMPTY);
-    return scope.kube().pods(scope.names().labels(timeline(scope.cluster()))).stream()
+    List<Pod> pods = servingPods(scope);
+    StoreClient client = secrets.client(clients, Ledger.EMPTY, pods);
+    return pods.stream()
         .filter(pod -> Diagnosis.isReady(pod) && Pods.hasAuth(pod))
         .map(pod -> StoreClients.endpoint(client, pod))
         .filter(Objects::nonNull)

@@ -164,7 +164,10 @@ final class Change {
                 + node.name()
                 + " with version "
                 + situation.spec().version()
-                + " and the present settings");
+                + " and the present settings"
+                + (Transport.of(situation.spec()) == Transport.BOTH
+                    ? ", accepting both TLS and plain connections"
+                    : ""));
   }
 
   /**

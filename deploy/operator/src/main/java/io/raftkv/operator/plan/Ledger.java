@@ -75,6 +75,12 @@ public record Ledger(
    */
   public record Proven(Shape shape, ClusterSpec spec) {}
 
+  /** Returns whether the spec asks for other data than those that are served. */
+  boolean lacksDataOf(ClusterSpec spec) {
+    String request = spec.restore().request();
+    return serving == null || (!request.isEmpty() && !request.equals(serving.request()));
+  }
+
   Ledger withServing(Timeline timeline) {
     return new Ledger(timeline, next, retired, departure, proven, backupTrigger);
   }
@@ -91,7 +97,7 @@ public record Ledger(
     return new Ledger(serving, next, retired, leaving, proven, backupTrigger);
   }
 
-  Ledger withProven(Proven working) {
+  Ledger withProven(@Nullable Proven working) {
     return new Ledger(serving, next, retired, departure, working, backupTrigger);
   }
 

@@ -40,17 +40,12 @@ final class Repair {
 
   /** Returns the next step; null if there is nothing to repair, or nothing can be done. */
   @Nullable Step step() {
-    List<Node> otherMode =
-        nodes.where(
-            node ->
-                node.isIn(Node.Phase.ACTIVE)
-                    && node.pod() != null
-                    && !node.pod().shape().mode().equals(wanted.mode()));
-    if (!otherMode.isEmpty() && !frozen) {
-      return Step.stopping(
-          otherMode,
+    // Without any pod, no node needs the earlier mode, and none shall serve with less protection.
+    if (!wanted.mode().equals(proven.mode()) && nodes.first(node -> node.pod() != null) == null) {
+      return Step.saving(
+          ledger.withProven(null),
           "Updating",
-          "restarting all nodes at once, because they must agree on tls.enabled and auth.enabled");
+          "no node runs, so all start with the present settings of TLS and access control");
     }
     List<Node> ended = nodes.where(node -> node.isIn(Node.Phase.ENDED));
     if (!ended.isEmpty()) {
@@ -116,7 +111,7 @@ final class Repair {
             other.pod() == null
                 ? other.claim() == Node.Claim.BOUND && other.ordinal() > node.ordinal()
                 : !other.runs(proven) && !other.answers();
-    return wanted.mode().equals(proven.mode()) && !works(wanted) && nodes.first(onTrial) != null;
+    return !works(wanted) && nodes.first(onTrial) != null;
   }
 
   private boolean works(Shape shape) {

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Everything that the planner knows.
  *
+ * @param spec the user's spec, or {@linkplain TlsSwitch a stage} on the way to it
  * @param shape the shape of the pods that the spec asks for
  * @param obstacle why no pod can be made from the spec; null if nothing prevents it
  * @param timelines the nodes of each timeline, by its number
@@ -37,8 +38,6 @@ public record Situation(
 
   /** Returns whether the spec asks for other data than those that are served. */
   boolean wantsNewTimeline() {
-    Ledger.Timeline serving = ledger.serving();
-    String request = spec.restore().request();
-    return serving == null || (!request.isEmpty() && !request.equals(serving.request()));
+    return ledger.lacksDataOf(spec);
   }
 }

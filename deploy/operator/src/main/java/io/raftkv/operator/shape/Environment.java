@@ -23,8 +23,8 @@ public final class Environment {
   private static final Pattern RESERVED =
       Pattern.compile(
           "raft\\.(enabled|node_id|raft_addr|raft_dir|bootstrap|join_addr|initial_cluster|cluster_token)"
-              + "|storage\\.data_dir|server\\.(http|grpc)_addr|tls\\.(enabled|enable_mtls|(cert|key|ca)_file)"
-              + "|auth\\.(enabled|jwt_secret|admin_password|reset_admin)|backup\\.(to|every)|encryption\\.(enabled|key)");
+              + "|storage\\.data_dir|server\\.(http|grpc)_addr|tls\\.(enabled|allow_plain|enable_mtls|(cert|key|ca)_file)"
+              + "|auth\\.(enabled|allow_anonymous|jwt_secret|admin_password|reset_admin)|backup\\.(to|every)|encryption\\.(enabled|key)");
 
   private static final String PREFIX = "RAFTKV_";
 
@@ -87,12 +87,18 @@ public final class Environment {
       variables.add(setting("auth.enabled", "true"));
       variables.add(secret("auth.jwt_secret", secret, "jwt_secret"));
       variables.add(secret("auth.admin_password", secret, "admin_password"));
+      if (spec.auth().allowAnonymous()) {
+        variables.add(setting("auth.allow_anonymous", "true"));
+      }
     }
     if (spec.tls().enabled()) {
       variables.add(setting("tls.enabled", "true"));
       variables.add(setting("tls.cert_file", TLS_FOLDER + "/tls.crt"));
       variables.add(setting("tls.key_file", TLS_FOLDER + "/tls.key"));
       variables.add(setting("tls.ca_file", TLS_FOLDER + "/ca.crt"));
+      if (spec.tls().allowPlain()) {
+        variables.add(setting("tls.allow_plain", "true"));
+      }
     }
     if (!spec.backup().place().isEmpty()) {
       variables.add(setting("backup.to", spec.backup().place()));

@@ -112,12 +112,12 @@ public record Names(String namespace, String cluster) {
   }
 
   /** Returns the URL for clients. */
-  public String url(ClusterSpec spec) {
-    return url(spec, serviceHost());
+  public String url(boolean tls) {
+    return url(tls, serviceHost());
   }
 
-  static String url(ClusterSpec spec, String host) {
-    return (spec.tls().enabled() ? "https://" : "http://") + host + ":" + HTTP_PORT;
+  static String url(boolean tls, String host) {
+    return (tls ? "https://" : "http://") + host + ":" + HTTP_PORT;
   }
 
   /**

@@ -22,11 +22,13 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.raftkv.operator.api.ClusterSpec;
 import io.raftkv.operator.plan.Ledger;
 import io.raftkv.operator.plan.Shape;
+import io.raftkv.operator.plan.Transport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,19 +63,33 @@ public record Pods(Names names, ClusterSpec spec) {
    * @param secrets a text that changes with the Secrets that a server reads only at its start
    */
   public Shape shape(String secrets) {
-    String mode =
-        (spec.tls().enabled() ? "https" : "http") + (spec.auth().enabled() ? "+auth" : "");
-    return new Shape(Digests.of(SERIALIZATION.asJson(template(0)) + secrets), mode);
+    return new Shape(Digests.of(SERIALIZATION.asJson(template(0)) + secrets), Shape.mode(spec));
   }
 
-  /** Returns whether the pod's server accepts only TLS. */
-  public static boolean hasTls(Pod pod) {
-    return pod.getMetadata().getAnnotations().getOrDefault(Names.MODE, "").startsWith("https");
+  /** Returns the connections that the pod's server accepts. */
+  public static Transport transport(Pod pod) {
+    return Transport.of(pod.getMetadata().getAnnotations().getOrDefault(Names.MODE, ""));
   }
 
-  /** Returns whether the pod's server demands credentials. */
+  /** Returns whether the pod's server has users. */
   public static boolean hasAuth(Pod pod) {
-    return pod.getMetadata().getAnnotations().getOrDefault(Names.MODE, "").endsWith("+auth");
+    return pod.getMetadata().getAnnotations().getOrDefault(Names.MODE, "").endsWith(Shape.AUTH);
+  }
+
+  /** Returns the names of the Secrets from which the pods have their certificates. */
+  public static Stream<String> tlsSecrets(Collection<Pod> pods) {
+    return pods.stream()
+        .flatMap(pod -> pod.getSpec().getVolumes().stream())
+        .filter(volume -> volume.getName().equals("tls") && volume.getSecret() != null)
+        .map(volume -> volume.getSecret().getSecretName());
+  }
+
+  /** Returns whether clients shall use TLS: as the spec says, once all these pods allow that. */
+  public boolean needTls(Collection<Pod> serving) {
+    List<Transport> transports = serving.stream().map(Pods::transport).toList();
+    return spec.tls().enabled()
+        ? !transports.contains(Transport.PLAIN)
+        : transports.contains(Transport.TLS);
   }
 
   /**
@@ -96,7 +112,7 @@ public record Pods(Names names, ClusterSpec spec) {
     List<String> others =
         nodes(timeline)
             .filter(other -> timeline.size() == 1 || !other.equals(node))
-            .map(other -> Names.url(spec, names.host(other)))
+            .flatMap(other -> joinUrls(names.host(other)))
             .toList();
     List<EnvVar> variables = container(pod).getEnv();
     variables.add(Environment.setting("raft.node_id", node));
@@ -197,6 +213,13 @@ public record Pods(Names names, ClusterSpec spec) {
       restore.getEnvFrom().add(new EnvFromSourceBuilder().withNewSecretRef(secret, true).build());
     }
     return restore;
+  }
+
+  /** Returns the URLs of another node. While TLS is switched, it may accept only one of them. */
+  private Stream<String> joinUrls(String host) {
+    return Transport.of(spec) == Transport.BOTH
+        ? Stream.of(Names.url(true, host), Names.url(false, host))
+        : Stream.of(Names.url(spec.tls().enabled(), host));
   }
 
   private Stream<String> nodes(Ledger.Timeline timeline) {

@@ -19,6 +19,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudgetBuilder;
 import io.raftkv.operator.api.ClusterSpec;
 import io.raftkv.operator.api.RaftKVUser;
 import io.raftkv.operator.api.UserSpec;
+import io.raftkv.operator.plan.Transport;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -71,7 +72,8 @@ public record Surroundings(Names names, ClusterSpec spec) {
         .withPort(number)
         .withProtocol("TCP")
         .withTargetPort(new IntOrString(name))
-        .withAppProtocol(name.equals("grpc") && !spec.tls().enabled() ? "kubernetes.io/h2c" : null)
+        .withAppProtocol(
+            name.equals("grpc") && Transport.of(spec) != Transport.TLS ? "kubernetes.io/h2c" : null)
         .build();
   }
 

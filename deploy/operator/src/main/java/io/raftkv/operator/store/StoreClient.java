@@ -39,6 +39,7 @@ public final class StoreClient {
 
   private final HttpClient http;
   private final String password;
+  private final boolean hasAuthorities;
   private final Cache<String, String> tokens =
       Caffeine.newBuilder().expireAfterWrite(Duration.ofHours(1)).build();
   private final Cache<String, Reply> refusals =
@@ -54,6 +55,7 @@ public final class StoreClient {
    */
   public StoreClient(String authorities, String host, String password) {
     this.password = password;
+    hasAuthorities = !authorities.isBlank();
     SSLParameters parameters = new SSLParameters();
     parameters.setServerNames(List.of(new SNIHostName(host)));
     http =
@@ -83,21 +85,30 @@ public final class StoreClient {
     }
   }
 
+  /** Returns whether the client can verify any certificate. */
+  public boolean hasAuthorities() {
+    return hasAuthorities;
+  }
+
   /**
    * Returns the API of one node.
    *
    * @param identity a text that no other process at this address has, such as the pod's uid
+   * @param hasUsers whether to log in unasked. A node may also serve anonymous callers, and the
+   *     operator must not be counted as one
    */
-  public Endpoint at(URI base, String identity) {
-    return new Endpoint(base, identity);
+  public Endpoint at(URI base, String identity, boolean hasUsers) {
+    return new Endpoint(base, identity, hasUsers);
   }
 
   /** The API of one node. A node that does not answer gives a reply with the status 0. */
   public final class Endpoint {
     private final URI base;
     private final String identity;
+    private final boolean hasUsers;
 
-    private Endpoint(URI base, String identity) {
+    private Endpoint(URI base, String identity, boolean hasUsers) {
+      this.hasUsers = hasUsers;
       this.base = base;
       this.identity = identity;
     }
@@ -119,23 +130,27 @@ public final class StoreClient {
       if (refusal != null) {
         return CompletableFuture.completedFuture(refusal);
       }
-      return send(method, path, body, tokens.getIfPresent(identity), timeout)
-          .thenCompose(
-              reply ->
-                  reply.status() != 401
-                      ? CompletableFuture.completedFuture(reply)
-                      : login("admin", password)
-                          .thenCompose(
-                              login -> {
-                                if (login.ok()) {
-                                  tokens.put(identity, login.text("token"));
-                                  return send(method, path, body, login.text("token"), timeout);
-                                }
-                                if (login.status() == 401) {
-                                  refusals.put(identity, login);
-                                }
-                                return CompletableFuture.completedFuture(login);
-                              }));
+      String token = tokens.getIfPresent(identity);
+      CompletableFuture<Reply> first =
+          token == null && hasUsers
+              ? CompletableFuture.completedFuture(new Reply(401, MissingNode.getInstance()))
+              : send(method, path, body, token, timeout);
+      return first.thenCompose(
+          reply ->
+              reply.status() != 401
+                  ? CompletableFuture.completedFuture(reply)
+                  : login("admin", password)
+                      .thenCompose(
+                          login -> {
+                            if (login.ok()) {
+                              tokens.put(identity, login.text("token"));
+                              return send(method, path, body, login.text("token"), timeout);
+                            }
+                            if (login.status() == 401) {
+                              refusals.put(identity, login);
+                            }
+                            return CompletableFuture.completedFuture(login);
+                          }));
     }
 
     CompletableFuture<Reply> login(String username, String secret) {

@@ -353,13 +353,6 @@ final class PlannerTest {
   }
 
   @Test
-  void restartsAllNodesAtOnceForTls() {
-    World world = formed(3);
-    assertRests(world.edit("tls: {enabled: true}"));
-    assertEquals("stop t1-0 t1-1 t1-2", actions(world).getFirst());
-  }
-
-  @Test
   void repairsWithTheProvenSpecWhileASecretIsMissing() {
     World world = formed(3);
     world.obstacle = Problem.Kind.SECRET.because("the Secret is missing");

@@ -96,7 +96,8 @@ final class SimulationTest {
             .filter(server -> server.shape != null || server.claim != Node.Claim.MISSING)
             .map(server -> server.name)
             .toList());
-    expected.forEach(name -> assertEquals(new Shape("v4", "http"), world.server(name).shape));
+    expected.forEach(
+        name -> assertEquals(new Shape("v4", Shape.mode(world.spec)), world.server(name).shape));
   }
 
   private static void stepAndCheck(World world) {
@@ -116,11 +117,22 @@ final class SimulationTest {
 
   private static String spec(
       Random random, boolean shards, List<String> versions, List<String> backups) {
-    return "{replicas: %d, version: %s, replaceAfter: 1m, restore: {from: '%s', keepOldClaims: 0s}}"
+    return """
+    replicas: %d
+    version: %s
+    replaceAfter: 1m
+    restore: {from: '%s', keepOldClaims: 0s}
+    tls: {enabled: %b, allowPlain: %b}
+    auth: {enabled: %b, allowAnonymous: %b}
+    """
         .formatted(
             random.nextInt(shards ? 3 : 1, 8),
             versions.get(random.nextInt(versions.size())),
-            backups.get(random.nextInt(backups.size())));
+            backups.get(random.nextInt(backups.size())),
+            random.nextBoolean(),
+            random.nextInt(4) == 0,
+            random.nextBoolean(),
+            random.nextInt(4) == 0);
   }
 
   private static void harm(World world, Random random) {

@@ -104,7 +104,7 @@ final class World {
   }
 
   private static Shape shape(ClusterSpec of) {
-    return new Shape(of.version(), of.tls().enabled() ? "https" : "http");
+    return new Shape(of.version(), Shape.mode(of));
   }
 
   boolean isQuorum(Set<String> group, Predicate<Server> counts) {
@@ -196,7 +196,8 @@ final class World {
                 false,
                 checked.contains(BAD) ? null : checked,
                 null);
-    return new Situation(spec, shape(spec), obstacle, ledger, timelines, check, now);
+    ClusterSpec next = TlsSwitch.nextSpec(spec, ledger, timelines);
+    return new Situation(next, shape(next), obstacle, ledger, timelines, check, now);
   }
 
   private NodeSet observe(int timeline, int size) {
@@ -261,7 +262,8 @@ final class World {
 
   /** Plans one step, and carries it out. */
   Step step() {
-    Step step = Planner.next(situation());
+    Situation situation = situation();
+    Step step = Planner.next(situation);
     if (step.acts()) {
       taken.add(step);
     }
@@ -277,7 +279,7 @@ final class World {
       }
       case Step.CreateClaim(int timeline, int ordinal) ->
           server(timeline, ordinal).claim = Node.Claim.PENDING;
-      case Step.CreatePod pod -> create(pod);
+      case Step.CreatePod pod -> create(pod, situation);
       case Step.DeletePods(List<String> names, boolean force) ->
           names.forEach(name -> stop(server(name), force));
       case Step.DeleteClaims(List<String> names) -> names.forEach(name -> discard(server(name)));
@@ -308,30 +310,22 @@ final class World {
             });
   }
 
-  private void create(Step.CreatePod pod) {
+  private void create(Step.CreatePod pod, Situation situation) {
     Server server = server(pod.timeline(), pod.ordinal());
     assertNull(server.shape, "the pod exists");
-    server.shape = pod.proven() ? Objects.requireNonNull(ledger.proven()).shape() : shape(spec);
+    server.shape =
+        pod.proven() ? Objects.requireNonNull(ledger.proven()).shape() : situation.shape();
     server.phase = Node.Phase.ACTIVE;
     server.wish = Node.Wish.NONE;
     server.since = now;
-    assertTrue(
-        servers.values().stream()
-                .filter(
-                    other ->
-                        other.timeline == servingNumber()
-                            && other.phase == Node.Phase.ACTIVE
-                            && other.shape != null
-                            && other.shape.revision().equals(BAD))
-                .count()
-            <= 1,
-        "a bad version must stop at one node");
+    if (server.timeline == servingNumber()) {
+      NewPodRules.check(this, server, situation);
+    }
   }
 
   private void stop(Server server, boolean force) {
     Raft raft = serving();
-    boolean sameMode = server.shape != null && server.shape.mode().equals(shape(spec).mode());
-    if (raft.members.contains(server.name) && server.votes() && sameMode) {
+    if (raft.members.contains(server.name) && server.votes()) {
       assertTrue(
           raft.members.size() == 1 || !server.name.equals(raft.leader),
           "the leader must hand over first");

@@ -60,6 +60,34 @@ final class PodsTest {
         variables(founder("")).get("RAFTKV_RAFT__INITIAL_CLUSTER"));
   }
 
+  private static Pod member(String fields) {
+    return pods(fields).member(RESTORED, 1, pods(fields).shape(""));
+  }
+
+  @Test
+  void aNodeThatAllowsBothJoinsNodesOfEitherKind() {
+    Pod pod =
+        member(
+            "{tls: {enabled: true, allowPlain: true}, auth: {enabled: true, allowAnonymous: true}}");
+    assertEquals("true", variables(pod).get("RAFTKV_TLS__ALLOW_PLAIN"));
+    assertEquals("true", variables(pod).get("RAFTKV_AUTH__ALLOW_ANONYMOUS"));
+    assertEquals(
+        "https://store-t2-0.store-peers.db.svc:8080,http://store-t2-0.store-peers.db.svc:8080",
+        variables(pod).get("RAFTKV_RAFT__JOIN_ADDR"));
+    assertTrue(Pods.hasAuth(pod));
+    assertEquals(List.of("store-tls"), Pods.tlsSecrets(List.of(pod, member(""))).toList());
+  }
+
+  @Test
+  void clientsChangeTheirSchemeOnlyWhenAllPodsAcceptIt() {
+    String on = "tls: {enabled: true}";
+    Pod both = member("tls: {enabled: true, allowPlain: true}");
+    assertFalse(pods(on).needTls(List.of(both, member(""))));
+    assertTrue(pods(on).needTls(List.of(both)));
+    assertTrue(pods("").needTls(List.of(both, member(on))));
+    assertFalse(pods("").needTls(List.of(both)));
+  }
+
   @Test
   void textsOfTheSpecStayTexts() {
     Pod pod =

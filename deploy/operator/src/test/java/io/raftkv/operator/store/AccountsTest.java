@@ -39,7 +39,7 @@ final class AccountsTest {
     server.createContext("/", this::answer);
     server.start();
     URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-    accounts = new Accounts(new StoreClient("", "store", "secret").at(base, "pod"), "mark");
+    accounts = new Accounts(new StoreClient("", "store", "secret").at(base, "pod", false), "mark");
   }
 
   @AfterEach

@@ -1,0 +1,36 @@
+package io.raftkv.operator.plan;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Objects;
+
+/** The rules of the model {@link World} for a new pod of the serving timeline. */
+final class NewPodRules {
+  private NewPodRules() {}
+
+  static void check(World world, World.Server created, Situation situation) {
+    List<Shape> active =
+        world.servers.values().stream()
+            .filter(server -> server.timeline == created.timeline)
+            .filter(server -> server.phase == Node.Phase.ACTIVE)
+            .map(server -> server.shape)
+            .filter(Objects::nonNull)
+            .toList();
+    // A change of the mode while no pod exists leaves no proven spec to fall back on.
+    boolean hasProven = world.ledger.proven() != null;
+    assertTrue(
+        !hasProven
+            || active.stream().filter(shape -> shape.revision().equals(World.BAD)).count() <= 1,
+        "a bad version must stop at one node");
+    if (hasProven || !situation.wantsNewTimeline()) {
+      Transport own = Transport.of(Objects.requireNonNull(created.shape).mode());
+      Transport opposite = own == Transport.TLS ? Transport.PLAIN : Transport.TLS;
+      assertFalse(
+          own != Transport.BOTH
+              && active.stream().anyMatch(shape -> Transport.of(shape.mode()) == opposite),
+          "the new pod cannot connect to another one");
+    }
+  }
+}

@@ -1,0 +1,90 @@
+package io.raftkv.operator.plan;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.raftkv.operator.api.Specs;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Changes of TLS and access control in the model {@link World}, which checks each stop. */
+final class TlsSwitchTest {
+  private static final String ON = "tls: {enabled: true}";
+  private static final String OFF = "tls: {enabled: false}";
+
+  private static World formed(String fields) {
+    World world = new World(1, fields);
+    assertInstanceOf(Step.Rest.class, world.run().action());
+    return world;
+  }
+
+  /** Changes the spec, and returns the modes of the new pods, up to so many. */
+  private static List<String> started(World world, String fields, int most) {
+    world.spec = Specs.cluster(fields);
+    List<String> modes = new ArrayList<>();
+    for (int i = 0; i < 500 && modes.size() < most; i++) {
+      if (world.step().action() instanceof Step.CreatePod(int timeline, int ordinal, boolean _)) {
+        modes.add(Objects.requireNonNull(world.server(timeline, ordinal).shape).mode());
+      }
+      world.tick();
+    }
+    return modes;
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        OFF + "|" + ON + "|https+plain https",
+        ON + "|" + OFF + "|https+plain http",
+        OFF + "|tls: {enabled: true, allowPlain: true}|https+plain",
+        "tls: {enabled: true, allowPlain: true}|" + ON + "|https",
+        OFF + "|auth: {enabled: true}|http+auth",
+        OFF + "|auth: {enabled: true, allowAnonymous: true}|http+anonymous+auth",
+        OFF + "|{auth: {enabled: true}, " + ON + "}|https+plain+auth https+auth"
+      })
+  void eachRoundRestartsEachNodeOnce(String from, String to, String rounds) {
+    World world = formed(from);
+    List<String> expected = new ArrayList<>();
+    for (String mode : rounds.split(" ", -1)) {
+      expected.addAll(Collections.nCopies(3, mode));
+    }
+    assertEquals(expected, started(world, to, 99));
+    assertInstanceOf(Step.Rest.class, world.step().action());
+  }
+
+  @Test
+  void aSwitchIsTakenBackFromEitherRound() {
+    World world = formed(OFF);
+    assertEquals(List.of("https+plain", "https+plain"), started(world, ON, 2));
+    assertEquals(List.of("http", "http"), started(world, OFF, 99));
+    assertEquals("https", started(world, ON, 4).getLast());
+    List<String> back = started(world, OFF, 99);
+    assertEquals(List.of("http", "http", "http"), back.subList(back.size() - 3, back.size()));
+  }
+
+  @Test
+  void nodesKeepTheirCertificateUntilTlsIsOff() {
+    World world = formed("tls: {enabled: true, existingSecret: mine}");
+    world.spec = Specs.cluster(OFF);
+    assertEquals("mine", world.situation().spec().tls().existingSecret());
+  }
+
+  /** A resource is deleted, and created again with TLS and access control. */
+  @Test
+  void aClusterWithoutPodsNeverServesWithLessProtection() {
+    World world = formed(OFF);
+    for (World.Server server : world.servers.values()) {
+      server.shape = null;
+      server.running = false;
+    }
+    assertEquals(
+        Collections.nCopies(3, "https+auth"),
+        started(world, "{auth: {enabled: true}, " + ON + "}", 99));
+  }
+}
