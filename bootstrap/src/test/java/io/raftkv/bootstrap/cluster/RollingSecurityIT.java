@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.bootstrap.monitoring.Exposition;
 import io.raftkv.bootstrap.monitoring.SeriesTable;
 import io.raftkv.client.RaftKvClient;
+import io.raftkv.client.RaftKvClientBuilder;
 import io.raftkv.client.TlsOptions;
 import java.io.IOException;
 import java.net.URI;
@@ -14,6 +15,8 @@ import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +55,7 @@ final class RollingSecurityIT {
     try (after) {
       try (before) {
         before.add("http-plain", new HttpContractClient(NodeClient.connections(), urls("http"), 0));
-        before.add("grpc-plain", GrpcContractClient.java(RaftKvClient::builder, grpc));
+        before.add("grpc-plain", warm(RaftKvClient::builder, grpc));
         restartAll(before, true);
         assertTrue(sum(ACCEPTED, "port", "peer") > 0, "nodes that had not switched yet");
         assertTrue(sum("raftkv_plain_connections", "port", "http") > 0);
@@ -64,7 +67,7 @@ final class RollingSecurityIT {
                 NodeClient.connections(tls.client()), urls("https"), 0, "X-API-Key", KEY));
         after.add(
             "grpc-tls",
-            GrpcContractClient.java(
+            warm(
                 () ->
                     RaftKvClient.builder().tls(TlsOptions.trusting(tls.authorities())).apiKey(KEY),
                 grpc));
@@ -80,16 +83,18 @@ final class RollingSecurityIT {
       }
       restartAll(after, false);
     }
-    for (SteadyLoad load : List.of(before, after)) {
-      assertEquals(List.of(), load.unknownWrites());
-      assertEquals(List.of(), load.badReads());
-    }
     for (ClusterNode node : cluster.nodes()) {
       assertEquals(400, node.client().with("X-API-Key", KEY).read("http-plain-0").status());
       assertEquals(401, overTls(node).read("http-plain-0").status());
       assertEquals("of http-plain-0", asAdmin(node).read("http-plain-0").body());
       assertFalse(node.logOfLastStart().contains("without TLS"), node.logTail());
     }
+    assertEquals(
+        List.of(),
+        Stream.of(
+                before.unknownWrites(), before.badReads(), after.unknownWrites(), after.badReads())
+            .flatMap(List::stream)
+            .toList());
   }
 
   /** Restarts all nodes. In the first round the leader is last, so a follower creates the admin. */
@@ -121,6 +126,17 @@ final class RollingSecurityIT {
       assertEquals(allowsOldClients, node.logOfLastStart().contains("tls.allow_plain is set"));
     }
     load.awaitMore(5);
+  }
+
+  /**
+   * Returns a Java client. On a busy machine, loading its classes may outlast a call's deadline.
+   */
+  private static ContractClient warm(Supplier<RaftKvClientBuilder> settings, List<String> servers) {
+    try (RaftKvClient first =
+        settings.get().endpoints(servers).deadline(ClusterProcesses.START).build()) {
+      var _ = first.put("warm", "x");
+    }
+    return GrpcContractClient.java(settings, servers);
   }
 
   private List<URI> urls(String scheme) {
