@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
-import org.xnio.ChannelListener;
 import org.xnio.IoUtils;
 import org.xnio.StreamConnection;
 import org.xnio.XnioExecutor;
@@ -18,7 +17,7 @@ import org.xnio.conduits.StreamSourceConduit;
  * Finds out by a connection's first byte whether the client speaks TLS, for a port that also
  * accepts plain HTTP. Used by the connection's I/O thread.
  */
-final class TlsDetection implements ChannelListener<ConduitStreamSourceChannel> {
+final class TlsDetection {
   private static final Logger LOG = LogManager.getLogger(TlsDetection.class);
 
   private final StreamConnection tcp;
@@ -42,7 +41,7 @@ final class TlsDetection implements ChannelListener<ConduitStreamSourceChannel> 
   static void begin(StreamConnection tcp, long silenceMillis, Consumer<Boolean> serve) {
     TlsDetection detection = new TlsDetection(tcp, silenceMillis, serve);
     tcp.setCloseListener(_ -> detection.forgetTimeout());
-    tcp.getSourceChannel().setReadListener(detection);
+    tcp.getSourceChannel().setReadListener(_ -> detection.read());
     tcp.getSourceChannel().resumeReads();
   }
 
@@ -50,8 +49,8 @@ final class TlsDetection implements ChannelListener<ConduitStreamSourceChannel> 
     var _ = timeout.remove();
   }
 
-  @Override
-  public void handleEvent(ConduitStreamSourceChannel source) {
+  private void read() {
+    ConduitStreamSourceChannel source = tcp.getSourceChannel();
     ByteBuffer first = ByteBuffer.allocate(1);
     try {
       int count = source.read(first);
