@@ -90,6 +90,9 @@ final class ConfigFile {
   }
 
   private void section(String prefix, Node node) throws ConfigFault {
+    if (node.getTag().equals(Tag.NULL)) {
+      return; // all settings of the section are left out, or are comments
+    }
     if (!(node instanceof MappingNode mapping)) {
       throw new ConfigFault(
           where(node)
@@ -105,7 +108,7 @@ final class ConfigFile {
       var setting = SettingNames.find(name);
       boolean isSection =
           Settings.all().stream().anyMatch(any -> any.name().startsWith(name + "."));
-      if (isSection && (setting.isEmpty() || entry.getValueNode() instanceof MappingNode)) {
+      if (isSection && (setting.isEmpty() || mayBeSection(entry.getValueNode()))) {
         section(name, entry.getValueNode());
       } else if (setting.isPresent()) {
         value(setting.get(), name, entry.getValueNode());
@@ -120,6 +123,11 @@ final class ConfigFile {
                 + meant.map(nearest -> "did you mean " + nearest + "?").orElse("see --help"));
       }
     }
+  }
+
+  /** Tells a section from the short name of a setting, such as {@code auth: true}. */
+  private static boolean mayBeSection(Node node) {
+    return node instanceof MappingNode || node.getTag().equals(Tag.NULL);
   }
 
   private void value(Setting<?> setting, String name, Node node) throws ConfigFault {
@@ -142,7 +150,8 @@ final class ConfigFile {
       return Interpolation.expand(scalar.getValue(), environment, where(node));
     }
     if (!list || !(node instanceof SequenceNode sequence)) {
-      throw new ConfigFault(where(node) + ": " + name + " must have one value");
+      throw new ConfigFault(
+          where(node) + ": " + name + " must have one value; give it one, or remove the setting");
     }
     List<String> texts = new ArrayList<>();
     for (Node element : sequence.getValue()) {

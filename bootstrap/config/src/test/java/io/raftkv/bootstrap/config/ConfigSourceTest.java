@@ -53,6 +53,21 @@ final class ConfigSourceTest {
     assertFalse(configuration.isSet(Settings.HTTP_ADDR));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "# nothing",
+        "---\n",
+        "auth:\ntls:\n  # enabled: true\n",
+        "\ufeffserver:\r\ncache: ~",
+        "{\"auth\": null}"
+      })
+  void anEmptySectionOrFileSetsNothing(String text) throws IOException {
+    assertEquals(
+        print("--print-config"), print("--print-config", "--config", file("c.yaml", text)));
+  }
+
   @Test
   void aTerminalGetsTextByDefault() {
     ConfigOutcome plain = ConfigSource.load(new String[0], Map.of(), true, "1");
