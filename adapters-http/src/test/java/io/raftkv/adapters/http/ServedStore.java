@@ -86,6 +86,7 @@ public final class ServedStore implements AutoCloseable {
     public Duration readTimeout = Duration.ofSeconds(10);
     public Duration writeTimeout = Duration.ofSeconds(10);
     public int requestBytesMax = REQUEST_BYTES_MAX;
+    public int etcdBytesMax;
     public int connectionsMax = CONNECTIONS_MAX;
     public @Nullable String clusterToken;
     public EdgeOptions edge = EdgeOptions.PLAIN;
@@ -180,7 +181,8 @@ public final class ServedStore implements AutoCloseable {
             setup.locked,
             setup.clusterToken,
             setup.edge,
-            setup.tls);
+            setup.tls,
+            setup.etcdBytesMax);
     served =
         new UseCases(
             new Entrance(useCases.access(), setup.limiter),

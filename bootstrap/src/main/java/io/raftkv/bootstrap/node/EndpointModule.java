@@ -149,7 +149,8 @@ interface EndpointModule {
                         own::context,
                         configuration.value(Settings.TLS_CLIENTS),
                         TransitionSettings.allowsPlain(configuration)))
-            .orElse(null));
+            .orElse(null),
+        configuration.value(Settings.ETCD_ADDR).isPresent() ? EtcdOptions.REQUEST_BYTES_MAX : 0);
   }
 
   /** Provides the options of gRPC; empty if gRPC is disabled. */

@@ -277,11 +277,17 @@ public final class Call {
    * head, the caller's rights are checked again first.
    */
   public void body(Consumer<byte[]> then) {
+    body(options.maxRequestBytes(), then);
+  }
+
+  /** Receives a body that has a limit of its own, in bytes. */
+  public void body(int bytesMax, Consumer<byte[]> then) {
     if (exchange.isRequestComplete()) {
       then.accept(NO_BYTES);
     } else {
       RequestBody coming = unread();
       coming.receive(
+          bytesMax,
           bytes -> Gate.confirm(this, admission, coming.wasAwaited(), () -> then.accept(bytes)));
     }
   }

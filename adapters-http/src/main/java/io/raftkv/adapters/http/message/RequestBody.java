@@ -105,16 +105,17 @@ public final class RequestBody {
   /**
    * Receives the whole body, then continues with it on the I/O thread.
    *
+   * @param bytesMax the longest allowed body
    * @throws RequestFault if the body is too large, malformed or late, or if memory is short; thrown
    *     here, or later within the guard
    */
-  public void receive(Consumer<byte[]> then) {
-    if (length > options.maxRequestBytes()) {
-      throw tooLarge(options.maxRequestBytes());
+  public void receive(int bytesMax, Consumer<byte[]> then) {
+    if (length > bytesMax) {
+      throw tooLarge(bytesMax);
     }
     sendContinue();
     StreamSourceChannel source = open();
-    BodyBuffer buffer = new BodyBuffer(budget, length, options.maxRequestBytes());
+    BodyBuffer buffer = new BodyBuffer(budget, length, bytesMax);
     boolean whole = fill(source, buffer);
     if (buffer.isCounted()) {
       whenEnded(buffer::release);

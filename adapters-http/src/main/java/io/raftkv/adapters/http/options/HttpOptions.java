@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param clusterToken the token that a node must send to join the cluster; null if none is needed
  * @param edge the settings for proxies and browsers
  * @param tls the settings of TLS, which then replaces plain HTTP; null for plain HTTP
+ * @param etcdRequestBytes the longest request that this node takes from clients of etcd; 0 if it
+ *     serves none
  */
 public record HttpOptions(
     String host,
@@ -36,7 +38,8 @@ public record HttpOptions(
     boolean metricsAuth,
     @Nullable String clusterToken,
     EdgeOptions edge,
-    @Nullable HttpTls tls) {
+    @Nullable HttpTls tls,
+    int etcdRequestBytes) {
   /** Refuses limits that are not positive, and an empty cluster token, which anybody could send. */
   public HttpOptions {
     if (maxRequestBytes <= 0 || maxKeyBytes <= 0 || maxConnections <= 0) {
@@ -51,6 +54,40 @@ public record HttpOptions(
     if (clusterToken != null && clusterToken.isEmpty()) {
       throw new IllegalArgumentException("a cluster token is not empty; null asks for none");
     }
+  }
+
+  /** Creates the options of a node that serves no clients of etcd. */
+  public HttpOptions(
+      String host,
+      int port,
+      int maxRequestBytes,
+      long maxTransitBytes,
+      int maxKeyBytes,
+      int maxConnections,
+      Duration readTimeout,
+      Duration writeTimeout,
+      String version,
+      boolean metricsEnabled,
+      boolean metricsAuth,
+      @Nullable String clusterToken,
+      EdgeOptions edge,
+      @Nullable HttpTls tls) {
+    this(
+        host,
+        port,
+        maxRequestBytes,
+        maxTransitBytes,
+        maxKeyBytes,
+        maxConnections,
+        readTimeout,
+        writeTimeout,
+        version,
+        metricsEnabled,
+        metricsAuth,
+        clusterToken,
+        edge,
+        tls,
+        0);
   }
 
   /** Returns a text without the cluster token, because logs must not contain it. */

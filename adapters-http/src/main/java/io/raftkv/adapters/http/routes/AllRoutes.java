@@ -25,6 +25,7 @@ public final class AllRoutes {
     Routes routes = new Routes();
     addKeys(routes, new KeyRoutes(useCases.node()), new KeyDetailRoutes(useCases.deadlines()));
     addStore(routes, useCases.deadlines());
+    new ImportRoutes(useCases).addTo(routes);
     addLeases(routes);
     addLocks(routes);
     addNode(

@@ -17,7 +17,8 @@ import java.util.function.Function;
 
 /** Parses operations on keys in a JSON body. All methods throw {@link RequestFault} 400. */
 final class Operations {
-  private static final Set<String> PUT_FIELDS =
+  /** The fields of a put. */
+  static final Set<String> PUT_FIELDS =
       Set.of("op", "key", "key_base64", "value", "value_base64", "ttl", "lease");
 
   /** The fields of operations that need only a key. */
@@ -91,7 +92,11 @@ final class Operations {
 
   /** Parses a put. The caller has refused unknown fields. */
   Command.Put put(Call call, JsonNode operation) {
-    Key key = key(call, operation);
+    return put(key(call, operation), operation);
+  }
+
+  /** Parses the rest of a put whose key is known. */
+  Command.Put put(Key key, JsonNode operation) {
     Value value = Requests.value(operation, "value", "value_base64");
     Duration ttl = Requests.timeToLive(Requests.text(operation, "ttl"));
     return new Command.Put(

@@ -44,6 +44,8 @@ final class RulesTest extends LockedTestCase {
       WRITE  POST /keys/{key}/cas
       WRITE  POST /batch
       WRITE  POST /txn
+      WRITE  GET /import
+      WRITE  POST /import
       READ   GET /leases
       WRITE  POST /leases
       READ   GET /leases/{id}

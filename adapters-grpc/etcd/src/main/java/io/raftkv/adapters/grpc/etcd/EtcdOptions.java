@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record EtcdOptions(
     String host, int port, int maxConnections, @Nullable GrpcTls tls, boolean hasMetrics) {
+  /** The longest request, in bytes. */
+  public static final int REQUEST_BYTES_MAX = KvService.REQUEST_BYTES_MAX;
+
   GrpcOptions grpc() {
     return new GrpcOptions(
         host, port, KvService.REQUEST_BYTES_MAX, Key.MAX_BYTES, maxConnections, tls);
