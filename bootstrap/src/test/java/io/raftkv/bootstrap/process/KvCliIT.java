@@ -79,6 +79,15 @@ final class KvCliIT {
   }
 
   @Test
+  void theLargestValueSurvivesExportAndImport() throws Exception {
+    String zeros = Files.write(folder.resolve("zeros"), new byte[1 << 20]).toString();
+    String file = folder.resolve("all.jsonl").toString();
+    assertEquals(0, cli("put", "a/b", "--file", zeros).code());
+    assertEquals(0, cli("export", file).code());
+    assertEquals(new Ended(0, "Imported 1 keys from '" + file + "'\n", ""), cli("import", file));
+  }
+
+  @Test
   void versionsGuardWrites() throws Exception {
     assertEquals("Put key 'k' (version 1)\n", cli("cas", "k", "0", "one").out());
     Ended stale = cli("cas", "k", "0", "two");

@@ -61,8 +61,13 @@ record Answer(int status, HttpHeaders headers, Body body) {
     if (status < 300) {
       return this;
     }
+    throw fault();
+  }
+
+  /** Returns the fault of a request that has failed, with the server's message. */
+  CliFault fault() {
     String message = json().path("error").asText();
-    throw new CliFault(
+    return new CliFault(
         status == 401 || status == 403 ? CliFault.NOT_AUTHORISED : CliFault.REFUSED,
         message.isEmpty()
             ? "the server answered with status " + status

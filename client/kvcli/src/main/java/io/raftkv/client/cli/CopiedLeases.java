@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -75,6 +76,25 @@ final class CopiedLeases implements AutoCloseable {
       attached.add(lives ? key : key.ending());
     }
     return attached;
+  }
+
+  /**
+   * Creates the leases that have no keys, which their programs may use later. A failure does not
+   * end the copy, because only an administrator of etcd may list the leases.
+   *
+   * @param problems learns of a failure
+   * @return the number of leases that were created
+   */
+  int bringWithoutKeys(Consumer<String> problems) {
+    int brought = 0;
+    try {
+      for (long lease : from.leasesWithoutKeys(Set.copyOf(held.keySet()))) {
+        brought += bring(lease) ? 1 : 0;
+      }
+    } catch (CliFault fault) {
+      problems.accept("Leases without keys were not all copied: " + fault.text());
+    }
+    return brought;
   }
 
   private boolean bring(long lease) {

@@ -29,9 +29,9 @@ interface CopyTarget extends AutoCloseable {
   int keysAtOnce();
 
   /**
-   * Writes and deletes keys in one step. Each key occurs once.
+   * Writes and deletes keys, in as few steps as the limits of the store allow.
    *
-   * @return false if the store does not know a lease; then nothing was written
+   * @return false if the store does not know a lease; then some keys were not written
    */
   boolean write(List<KeyState> keys);
 

@@ -14,7 +14,7 @@ import java.util.Set;
 final class CopyWriter {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
-  /** The size at which a batch is full, far below the limits of the stores for one request. */
+  /** The size at which a batch is full. Other writes wait for a batch to be applied. */
   private static final long BATCH_BYTES = 256 << 10;
 
   private final CopyTarget to;
@@ -33,11 +33,16 @@ final class CopyWriter {
 
   /** Adds the write or deletion of a key. Sends the queued batch first if it is full. */
   void add(KeyState key) {
-    if (queued.size() == to.keysAtOnce() || (bytes > 0 && bytes + key.bytes() > BATCH_BYTES)) {
+    if (isFull(to, queued.size(), bytes, key)) {
       send();
     }
     queued.put(key.key(), key);
     bytes += key.bytes();
+  }
+
+  /** Returns whether a batch with so many keys and bytes has no room for the next key. */
+  static boolean isFull(CopyTarget to, int keys, long bytes, KeyState next) {
+    return keys == to.keysAtOnce() || (bytes > 0 && bytes + next.bytes() > BATCH_BYTES);
   }
 
   boolean isEmpty() {

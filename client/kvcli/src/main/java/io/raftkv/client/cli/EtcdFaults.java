@@ -61,9 +61,8 @@ final class EtcdFaults {
         CliFault.REFUSED,
         "etcd at "
             + address
-            + " has compacted changes that were not copied yet; delete the copied keys with kvcli"
-            + " delete --prefix, let etcd keep more history (--auto-compaction-retention), and"
-            + " start again");
+            + " has compacted changes that were not copied yet; let etcd keep more history"
+            + " (--auto-compaction-retention), and start again with --delete");
   }
 
   /** Returns the innermost reason, which is more exact than gRPC's description. */

@@ -16,6 +16,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
@@ -173,6 +174,16 @@ final class EtcdSnapshot implements CopySource {
   @Override
   public Set<Long> living(Collection<Long> wanted) {
     return leases.living(wanted);
+  }
+
+  @Override
+  public Set<Long> leasesWithoutKeys(Set<Long> except) {
+    Set<Long> unused = new HashSet<>(leases.seconds().keySet());
+    unused.removeAll(except);
+    for (KeyScan keys = scan("", 0); !unused.isEmpty() && keys.hasNext(); ) {
+      unused.remove(keys.next().lease());
+    }
+    return unused;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.raftkv.protocol.etcd.LeaseGrantRequest;
 import io.raftkv.protocol.etcd.LeaseGrpc;
 import io.raftkv.protocol.etcd.LeaseKeepAliveRequest;
 import io.raftkv.protocol.etcd.LeaseKeepAliveResponse;
+import io.raftkv.protocol.etcd.LeaseLeasesRequest;
 import io.raftkv.protocol.etcd.LeaseRevokeRequest;
 import io.raftkv.protocol.etcd.LeaseTimeToLiveRequest;
 import io.raftkv.protocol.etcd.LeaseTimeToLiveResponse;
@@ -199,6 +200,26 @@ final class EtcdStore implements LiveSource, CopyTarget {
               .map(LeaseTimeToLiveResponse::getID)
               .collect(Collectors.toSet());
         });
+  }
+
+  @Override
+  public Set<Long> leasesWithoutKeys(Set<Long> except) {
+    LeaseLeasesRequest all = LeaseLeasesRequest.getDefaultInstance();
+    return connection
+        .call(() -> connection.stub(LeaseGrpc::newBlockingStub).leaseLeases(all))
+        .getLeasesList()
+        .stream()
+        .map(lease -> lease.getID())
+        .filter(lease -> !except.contains(lease) && !hasKeys(lease))
+        .collect(Collectors.toSet());
+  }
+
+  private boolean hasKeys(long lease) {
+    LeaseTimeToLiveRequest request = question(lease).toBuilder().setKeys(true).build();
+    return connection
+            .call(() -> connection.stub(LeaseGrpc::newBlockingStub).leaseTimeToLive(request))
+            .getKeysCount()
+        > 0;
   }
 
   /** Fails if etcd cannot be reached. A running etcd cannot raise its revisions. */

@@ -89,7 +89,7 @@ final class ExportCommand implements Runnable {
   private void exportStore(String address) {
     try (RaftKvStore from = new RaftKvStore(cli::connect);
         EtcdStore to = etcd.connect(cli, TO, address, from.timeout())) {
-      StoreCopy.live(cli, from, to, prefix, !noFollow);
+      StoreCopy.live(cli, from, to, prefix, StoreCopy.Preparation.NONE, !noFollow);
     }
   }
 

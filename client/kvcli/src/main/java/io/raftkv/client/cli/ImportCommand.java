@@ -1,15 +1,11 @@
 package io.raftkv.client.cli;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -21,9 +17,8 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "Writes the keys of a file from kvcli export, or of etcd, to the server.",
-      "The whole file is checked before the first key is written. Other keys of the"
-          + " server do not change, and times to live start again. Each batch of keys is"
-          + " written in one step. If an import stops, the error message says how to"
+      "All keys are checked against the server's limits before the first one is written. Other keys of the"
+          + " server do not change, and times to live start again. If an import stops, the error message says how to"
           + " continue it.",
       "With --from-etcd, the command copies the keys and leases of a running etcd, follows"
           + " the changes there until you press Ctrl-C, and compares both sides. It exits with"
@@ -35,7 +30,9 @@ import picocli.CommandLine.Parameters;
 final class ImportCommand implements Runnable {
   private static final String FROM = "--from-etcd";
   private static final String FROM_FILE = "--from-etcd-snapshot";
-  private static final String NOTHING_WRITTEN = "; nothing was written";
+
+  /** The number of keys that a dry run names as those that it would delete. */
+  private static final int NAMED_MAX = 10;
 
   private final KvCli cli;
 
@@ -44,8 +41,6 @@ final class ImportCommand implements Runnable {
       paramLabel = "FILE",
       description = "file or pipe to import; - for the standard input")
   private @Nullable Path named;
-
-  private Path file = Path.of("");
 
   @Option(
       names = FROM,
@@ -69,8 +64,19 @@ final class ImportCommand implements Runnable {
 
   @Mixin private final EtcdAccess etcd = new EtcdAccess();
 
-  @Option(names = "--dry-run", description = "only check the file, and write nothing")
+  @Option(names = "--dry-run", description = "only check the keys, and write nothing")
   private boolean dryRun;
+
+  @Option(
+      names = "--delete",
+      description =
+          "delete the keys of RaftKV that etcd does not have; with --prefix, only keys that begin with it")
+  private boolean delete;
+
+  @Option(
+      names = "--ignore-quota",
+      description = "begin even if the keys seem not to fit into the server's memory")
+  private boolean ignoreQuota;
 
   @Option(
       names = "--skip",
@@ -82,16 +88,10 @@ final class ImportCommand implements Runnable {
     this.cli = cli;
   }
 
-  /** The consumer of the records in a file. */
-  @FunctionalInterface
-  private interface RecordConsumer {
-    void take(KeyRecord record);
-  }
-
   @Override
   public void run() {
     if (running != null) {
-      refuseIf(named != null || dryRun || skip != 0, "FILE, --dry-run and --skip do not", FROM);
+      refuseIf(named != null || skip != 0, "FILE and --skip do not", FROM);
       refuseIf(snapshot != null, FROM_FILE + " does not", FROM);
       importStore(running);
     } else if (snapshot != null) {
@@ -101,12 +101,13 @@ final class ImportCommand implements Runnable {
     } else if (!prefix.isEmpty() || noFollow || etcd.isGiven()) {
       throw new CliFault(
           CliFault.USAGE, "--prefix, --no-follow and --etcd-… go with " + FROM + " URL");
+    } else if (delete) {
+      throw new CliFault(CliFault.USAGE, "--delete goes with " + FROM + " or " + FROM_FILE);
     } else if (named == null) {
       throw new CliFault(
           CliFault.USAGE, "name the FILE to import, or a running etcd with --from-etcd URL");
     } else {
-      file = named;
-      importFile();
+      importFile(named);
     }
   }
 
@@ -119,164 +120,125 @@ final class ImportCommand implements Runnable {
   private void importStore(String address) {
     try (RaftKvStore to = new RaftKvStore(cli::connect);
         EtcdStore from = etcd.connect(cli, FROM, address, to.timeout())) {
-      StoreCopy.live(cli, from, to, prefix, !noFollow);
+      StoreImport steps = new StoreImport(from, to, prefix, delete, ignoreQuota);
+      if (dryRun) {
+        tryOut(steps, to, "source", address);
+      } else {
+        StoreCopy.live(cli, from, to, prefix, steps, !noFollow);
+      }
     }
   }
 
   private void importSnapshot(Path path) {
-    try (EtcdSnapshot from = EtcdSnapshot.open(cli, path)) {
-      if (dryRun) {
-        KeyScan keys = from.scan(prefix, 0);
+    try (EtcdSnapshot from = EtcdSnapshot.open(cli, path);
+        RaftKvStore to = new RaftKvStore(cli::connect)) {
+      StoreImport steps = new StoreImport(from, to, prefix, delete, ignoreQuota);
+      if (!dryRun) {
+        StoreCopy.Copied copied = StoreCopy.once(cli, from, to, prefix, steps);
+        if (cli.json()) {
+          report("file", path.toString(), copied.keys(), copied.deleted());
+        }
+      } else if (delete || isReachable(to)) {
+        tryOut(steps, to, "file", path.toString());
+      } else {
         long count = 0;
-        for (; keys.hasNext(); count++) {
+        for (KeyScan keys = from.scan(prefix, 0); keys.hasNext(); count++) {
           var _ = keys.next();
         }
-        reportFile(path, count);
-        return;
-      }
-      try (RaftKvStore to = new RaftKvStore(cli::connect)) {
-        StoreCopy.Copied copied = StoreCopy.once(cli, from, to, prefix);
-        if (cli.json()) {
-          reportFile(path, copied.keys());
-        }
+        report("file", path.toString(), count, 0);
       }
     }
   }
 
-  private void importFile() {
+  /** Makes the checks of an import from etcd, and prints what the import would do. */
+  private void tryOut(StoreImport steps, RaftKvStore to, String kind, String source) {
+    try (StepProgress progress = new StepProgress(cli)) {
+      var _ = steps.check(progress);
+    }
+    hintAtOlder(to);
+    List<String> names = new ArrayList<>();
+    long deleted =
+        !delete
+            ? 0
+            : steps.forEachDeletion(
+                key -> {
+                  if (names.size() < NAMED_MAX) {
+                    names.add(key.name());
+                  }
+                });
+    report(kind, source, steps.keys(), deleted);
+    if (delete && !cli.json()) {
+      names.forEach(name -> cli.out().println("only in RaftKV: " + name));
+      cli.out().println(deleted + " keys would be deleted");
+    }
+  }
+
+  private void importFile(Path file) {
     if (skip < 0) {
       throw new CliFault(CliFault.USAGE, "--skip must be a number of lines, not " + skip);
     }
-    // One open file serves both readings, even if another file takes its name meanwhile.
     try (FileChannel input = SeekableInput.open(file, cli.in())) {
-      reportFile(file, importLines(input));
+      report("file", file.toString(), importLines(new FileImport(file, input, skip)), 0);
     } catch (IOException e) {
-      throw unreadable(e, NOTHING_WRITTEN);
+      throw FileImport.unreadable(file, e);
     }
   }
 
   /** Returns the number of keys that the server has acknowledged, or that a dry run has checked. */
-  private long importLines(FileChannel input) throws IOException {
-    long start = input.position();
-    long lines = readFile(input, record -> {}, () -> NOTHING_WRITTEN);
-    if (skip > lines) {
-      throw new CliFault(
-          CliFault.USAGE, file + " has " + lines + " lines, fewer than --skip " + skip);
+  private long importLines(FileImport lines) {
+    if (lines.keys() == 0) {
+      return 0;
     }
-    long wanted = lines - skip;
-    if (dryRun) {
-      return wanted;
-    }
-    try (ServerCalls server = cli.connect();
-        TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
-      progress.setTotal(wanted);
-      Batches batches = new Batches(server, progress, lines);
-      long again = readFile(input.position(start), batches::take, batches::howToContinue);
-      if (again != lines) {
-        throw new CliFault(
-            CliFault.REFUSED,
-            "%s changed during the import, from %d to %d lines; %d keys were written; import it again once it is complete"
-                .formatted(file, lines, again, batches.written));
+    try (RaftKvStore to = new RaftKvStore(cli::connect)) {
+      if (dryRun && !isReachable(to)) {
+        return lines.keys();
       }
-      batches.send();
-      return batches.written;
+      long keys = new ImportCheck(to, ignoreQuota).run(lines, "", false);
+      if (dryRun) {
+        hintAtOlder(to);
+        return keys;
+      }
+      try (TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
+        return lines.write(to, progress);
+      }
     }
   }
 
-  private void reportFile(Path path, long keys) {
+  /** Returns whether a server tells its limits. A dry run can check a file without one. */
+  private boolean isReachable(RaftKvStore to) {
+    try {
+      var _ = to.limits();
+      return true;
+    } catch (CliFault fault) {
+      if (fault.exitCode() != CliFault.UNREACHABLE) {
+        throw fault;
+      }
+      cli.hint("Only the file is checked, not the limits of the server: " + fault.text());
+      return false;
+    }
+  }
+
+  private void hintAtOlder(RaftKvStore to) {
+    if (to.limits().isOlder()) {
+      cli.hint(
+          "The server is older than kvcli, so scopes and the memory of shards were not checked");
+    }
+  }
+
+  private void report(String kind, String source, long keys, long deleted) {
     if (cli.json()) {
-      cli.print(
-          KeyCommands.fields(
-              "file", path.toString(), "count", keys, "dry_run", dryRun, "status", "success"));
+      Map<String, Object> fields =
+          KeyCommands.fields(kind, source, "count", keys, "dry_run", dryRun, "status", "success");
+      if (delete) {
+        fields.put("deleted", deleted);
+      }
+      cli.print(fields);
     } else {
       cli.out()
           .println(
               dryRun
-                  ? "'%s' is sound: %d keys would be imported".formatted(path, keys)
-                  : "Imported %d keys from '%s'".formatted(keys, path));
-    }
-  }
-
-  /**
-   * Reads the file, passes on the records after {@code --skip}, and returns the number of lines.
-   *
-   * @param consequence the end of an error message, which tells how much is written
-   */
-  private long readFile(FileChannel input, RecordConsumer lines, Supplier<String> consequence) {
-    long number = 0;
-    // The reader stays open, because closing it would close the input.
-    BufferedReader reader = new BufferedReader(Channels.newReader(input, StandardCharsets.UTF_8));
-    try {
-      for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-        number++;
-        KeyRecord record = KeyRecord.parse(line);
-        if (number > skip) {
-          lines.take(record);
-        }
-      }
-      return number;
-    } catch (KeyRecord.BadLine e) {
-      throw new CliFault(
-          CliFault.USAGE,
-          "line %d of %s: %s".formatted(number, file, e.getMessage()) + consequence.get());
-    } catch (CharacterCodingException e) {
-      throw new CliFault(
-          CliFault.USAGE,
-          "%s is not UTF-8 text after line %d".formatted(file, number) + consequence.get());
-    } catch (IOException e) {
-      throw unreadable(e, consequence.get());
-    }
-  }
-
-  private CliFault unreadable(IOException why, String consequence) {
-    return new CliFault(
-        CliFault.USAGE, file + " could not be read: " + FileFault.reason(why) + consequence);
-  }
-
-  /** The batches of an import. */
-  private final class Batches {
-    private final ServerCalls server;
-    private final TaskProgress progress;
-    private final long lines;
-    private final KeyBatches batches = new KeyBatches(this::send);
-    private long written;
-
-    Batches(ServerCalls server, TaskProgress progress, long lines) {
-      this.server = server;
-      this.progress = progress;
-      this.lines = lines;
-    }
-
-    void take(KeyRecord record) {
-      batches.put(record);
-    }
-
-    void send() {
-      batches.send();
-    }
-
-    private void send(List<Map<String, Object>> operations) {
-      try {
-        byte[] body = JsonText.of(Map.of("operations", operations));
-        var _ = server.call("POST", "/batch", body).orFail();
-      } catch (CliFault fault) {
-        throw new CliFault(fault.exitCode(), fault.text() + howToContinue());
-      }
-      written += operations.size();
-      progress.setDone(written);
-    }
-
-    /**
-     * Returns how to continue. A batch with an unknown outcome is written again, which does no
-     * harm.
-     */
-    private String howToContinue() {
-      long done = skip + written;
-      String input = SeekableInput.isStream(file) ? file + " and the same input" : file.toString();
-      return done == 0
-          ? "; stopped at the first lines, start again with kvcli import " + input
-          : "; stopped after line %d of %d, continue with kvcli import --skip %d %s"
-              .formatted(done, lines, done, input);
+                  ? "'%s' is sound: %d keys would be imported".formatted(source, keys)
+                  : "Imported %d keys from '%s'".formatted(keys, source));
     }
   }
 }

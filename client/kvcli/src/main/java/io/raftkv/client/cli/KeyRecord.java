@@ -4,8 +4,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.google.protobuf.ByteString;
+import java.nio.CharBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,9 @@ record KeyRecord(
       JsonText.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
   private static final Set<String> FIELDS =
       Set.of("key", "key_base64", "value", "value_base64", "ttl");
+
+  /** The longest time to live that HTTP can express, about 292 years. */
+  private static final long TTL_MILLIS_MAX = Long.MAX_VALUE / 1_000_000;
 
   /** The fault of a line that holds no valid record. The message says why. */
   static final class BadLine extends Exception {
@@ -51,7 +57,7 @@ record KeyRecord(
    *
    * @throws BadLine if the line holds no valid record
    */
-  static KeyRecord parse(String line) throws BadLine {
+  static KeyState parse(String line) throws BadLine {
     JsonNode fields;
     try {
       fields = READER.readTree(line);
@@ -70,31 +76,29 @@ record KeyRecord(
         throw new BadLine(field.getKey() + " must be " + (number ? "a number" : "a string"));
       }
     }
-    String keyField = presentField(fields, "key");
-    String key = text(fields, keyField);
+    ByteString key = bytes(fields, presentField(fields, "key"));
     if (key.isEmpty()) {
       throw new BadLine("the key is empty");
     }
-    String valueField = presentField(fields, "value");
-    String value = text(fields, valueField);
+    ByteString value = bytes(fields, presentField(fields, "value"));
     JsonNode ttl = fields.get("ttl");
     if (ttl != null && (!ttl.isIntegralNumber() || ttl.asLong() <= 0)) {
       throw new BadLine("ttl must be a positive number of milliseconds");
     }
-    return new KeyRecord(keyField, key, valueField, value, ttl == null ? null : ttl.asLong());
+    return new KeyState(key, value, 0, ttl == null ? 0 : Math.min(ttl.asLong(), TTL_MILLIS_MAX));
   }
 
-  /** Returns the text of a field, which is valid if it is base64. */
-  private static String text(JsonNode fields, String field) throws BadLine {
+  private static ByteString bytes(JsonNode fields, String field) throws BadLine {
     String text = fields.path(field).asText();
-    if (field.endsWith("_base64")) {
-      try {
-        var _ = Base64.getDecoder().decode(text);
-      } catch (IllegalArgumentException e) {
-        throw new BadLine(field + " is not base64");
-      }
+    try {
+      return field.endsWith("_base64")
+          ? ByteString.copyFrom(Base64.getDecoder().decode(text))
+          : ByteString.copyFrom(StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text)));
+    } catch (IllegalArgumentException e) {
+      throw new BadLine(field + " is not base64");
+    } catch (CharacterCodingException e) {
+      throw new BadLine(field + " has half a surrogate pair; use " + field + "_base64");
     }
-    return text;
   }
 
   /** Returns the field that is present: {@code name} or {@code name_base64}. */
@@ -111,17 +115,6 @@ record KeyRecord(
     Map<String, Object> fields = KeyCommands.fields(keyField, key, valueField, value);
     if (ttlMillis != null) {
       fields.put("ttl", ttlMillis);
-    }
-    return fields;
-  }
-
-  /** Returns the fields of the operation that writes the key by {@code POST /batch}. */
-  Map<String, Object> putOperation() {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    fields.put("op", "put");
-    fields.putAll(jsonFields());
-    if (ttlMillis != null) {
-      fields.put("ttl", ttlMillis + "ms");
     }
     return fields;
   }

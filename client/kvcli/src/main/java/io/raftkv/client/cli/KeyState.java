@@ -14,6 +14,8 @@ record KeyState(ByteString key, @Nullable ByteString value, long lease, long ttl
   /** The time to live of a key whose lease has ended. The next change deletes it anyway. */
   private static final long ENDING_MILLIS = 1_000;
 
+  private static final int NAME_BYTES_MAX = 256;
+
   static KeyState absent(ByteString key) {
     return new KeyState(key, null, 0, 0);
   }
@@ -30,11 +32,16 @@ record KeyState(ByteString key, @Nullable ByteString value, long lease, long ttl
 
   /** Returns the size of the key and its value in bytes. */
   long bytes() {
-    return key.size() + (value == null ? 0L : value.size());
+    return key.size() + (long) valueBytes();
   }
 
-  /** Returns the key as text for messages. */
+  int valueBytes() {
+    return value == null ? 0 : value.size();
+  }
+
+  /** Returns the key as text for messages. A long key is cut off. */
   String name() {
-    return ShortText.printable(key.toStringUtf8());
+    String text = key.substring(0, Math.min(key.size(), NAME_BYTES_MAX)).toStringUtf8();
+    return ShortText.printable(text) + (key.size() > NAME_BYTES_MAX ? "…" : "");
   }
 }

@@ -6,23 +6,28 @@ import java.util.NoSuchElementException;
 
 /** The keys of RaftKV with a prefix, at one revision and in the order of their bytes. */
 final class RaftKvKeys implements KeyScan {
+  /** Stands for no revision: each page is current, so that writes meanwhile cannot end the scan. */
+  static final long LATEST = -1;
+
   private static final byte[] NOTHING = {};
 
   private final RaftKvStore store;
   private final String prefix;
   private final long revision;
   private final long total;
+  private final boolean isLatest;
   private Iterator<JsonNode> entries;
   private String cursor;
 
   /**
    * Reads the first page.
    *
-   * @param revision the revision to read; 0 for the current one
+   * @param revision the revision to read; 0 for the current one, or {@link #LATEST}
    */
   RaftKvKeys(RaftKvStore store, String prefix, long revision) {
     this.store = store;
     this.prefix = prefix;
+    this.isLatest = revision == LATEST;
     JsonNode page = page("&count=true", revision);
     this.revision = page.path("revision").asLong();
     this.total = page.path("total").asLong();
@@ -52,7 +57,7 @@ final class RaftKvKeys implements KeyScan {
   @Override
   public boolean hasNext() {
     while (!entries.hasNext() && !cursor.isEmpty()) {
-      JsonNode page = page("&cursor=" + cursor, revision);
+      JsonNode page = page("&cursor=" + cursor, isLatest ? 0 : revision);
       entries = page.path("entries").iterator();
       cursor = page.path("next_cursor").asText();
     }

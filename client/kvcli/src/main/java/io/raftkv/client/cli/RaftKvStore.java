@@ -1,11 +1,7 @@
 package io.raftkv.client.cli;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Collection;
@@ -25,6 +21,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
   private static final int NOT_FOUND = 404;
   private static final int TOO_MANY_REQUESTS = 429;
   private static final int UNAVAILABLE = 503;
+  private static final Duration RATE_PAUSE = Duration.ofMillis(250);
 
   /** The greatest number of keys in a batch. Other writes wait for a batch to be applied. */
   private static final int BATCH_KEYS = 500;
@@ -37,6 +34,16 @@ final class RaftKvStore implements LiveSource, CopyTarget {
 
   private final Supplier<ServerCalls> servers;
   private final ServerCalls server;
+  private @Nullable ImportLimits limits;
+
+  /** The fault of a server that has answered, but cannot serve now. */
+  static final class Busy extends CliFault {
+    private static final long serialVersionUID = 1L;
+
+    Busy(String text) {
+      super(UNREACHABLE, text);
+    }
+  }
 
   /** Creates access to the servers that the supplier connects to. */
   RaftKvStore(Supplier<ServerCalls> servers) {
@@ -64,6 +71,14 @@ final class RaftKvStore implements LiveSource, CopyTarget {
     return new RaftKvStore(servers);
   }
 
+  /** Returns the limits of the server, as it told them at the first call. */
+  ImportLimits limits() {
+    if (limits == null) {
+      limits = ImportLimits.of(this);
+    }
+    return limits;
+  }
+
   /** Returns a key from the JSON of a list or a watch. */
   static KeyState state(JsonNode json) {
     ByteString key = bytes(json, "key", "key_base64");
@@ -86,12 +101,21 @@ final class RaftKvStore implements LiveSource, CopyTarget {
         : ByteString.copyFromUtf8(json.path(textName).asText());
   }
 
-  /** Sends a request. The fault of a server that is busy says that it may succeed later. */
+  /** Sends a request, and again after a pause if the rate limit has refused it. */
   Answer call(String method, String target, byte[] body) {
     Answer answer = server.call(method, target, body);
+    while (answer.status() == TOO_MANY_REQUESTS
+        && answer.json().path("code").asText().equals("rate_limited")) {
+      try {
+        Thread.sleep(RATE_PAUSE);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CliFault(CliFault.REFUSED, "interrupted");
+      }
+      answer = server.call(method, target, body);
+    }
     if (answer.status() == UNAVAILABLE || answer.status() == TOO_MANY_REQUESTS) {
-      throw new CliFault(
-          CliFault.UNREACHABLE, CallFaults.message(answer.json().path("error").asText()));
+      throw new Busy(CallFaults.message(answer.json().path("error").asText()));
     }
     return answer;
   }
@@ -138,6 +162,21 @@ final class RaftKvStore implements LiveSource, CopyTarget {
 
   @Override
   public Set<Long> living(Collection<Long> leases) {
+    Set<Long> living = allLeases();
+    living.retainAll(leases);
+    return living;
+  }
+
+  @Override
+  public Set<Long> leasesWithoutKeys(Set<Long> except) {
+    Set<Long> leases = allLeases();
+    leases.removeAll(except);
+    leases.removeIf(
+        lease -> !call("GET", path(lease) + "?keys=1", NOTHING).json().path("keys").isEmpty());
+    return leases;
+  }
+
+  private Set<Long> allLeases() {
     Set<Long> living = new HashSet<>();
     String cursor = "";
     do {
@@ -146,7 +185,6 @@ final class RaftKvStore implements LiveSource, CopyTarget {
           .forEach(each -> living.add(HexFormat.fromHexDigitsToLong(each.path("id").asText())));
       cursor = page.path("next_cursor").asText();
     } while (!cursor.isEmpty());
-    living.retainAll(leases);
     return living;
   }
 
@@ -179,62 +217,25 @@ final class RaftKvStore implements LiveSource, CopyTarget {
 
   @Override
   public boolean write(List<KeyState> keys) {
-    Answer answer = call("POST", "/batch", batch(keys));
-    JsonNode json = answer.status() < 300 ? JsonText.MAPPER.missingNode() : answer.json();
+    return WriteRequests.of(keys, limits()).stream().allMatch(this::send);
+  }
+
+  private boolean send(WriteRequests.Request request) {
+    Answer answer = call(request.method(), request.target(), request.body().toByteArray());
+    if (answer.status() < 300) {
+      return true;
+    }
+    JsonNode json = answer.json();
     if (json.path("code").asText().equals("lease_not_found")) {
       return false;
     }
-    Matcher place = PLACE.matcher(json.path("error").asText());
-    if (place.find()) {
-      String key = keys.get(Integer.parseInt(place.group(1))).name();
-      throw new CliFault(
-          CliFault.REFUSED, "the key " + key + " was refused: " + place.replaceFirst(""));
-    }
-    var _ = answer.orFail();
-    return true;
-  }
-
-  private static byte[] batch(List<KeyState> keys) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream(64 * keys.size());
-    try (JsonGenerator json = JsonText.MAPPER.createGenerator(out)) {
-      json.writeStartObject();
-      json.writeArrayFieldStart("operations");
-      for (KeyState key : keys) {
-        json.writeStartObject();
-        write(json, key);
-        json.writeEndObject();
-      }
-      json.writeEndArray();
-      json.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return out.toByteArray();
-  }
-
-  private static void write(JsonGenerator json, KeyState key) throws IOException {
-    ByteString value = key.value();
-    json.writeStringField("op", value == null ? "delete" : "put");
-    write(json, "key", "key_base64", key.key());
-    if (value == null) {
-      return;
-    }
-    write(json, "value", "value_base64", value);
-    if (key.ttlMillis() > 0) {
-      json.writeStringField("ttl", key.ttlMillis() + "ms");
-    }
-    if (key.lease() != 0) {
-      json.writeStringField("lease", HexFormat.of().toHexDigits(key.lease()));
-    }
-  }
-
-  private static void write(
-      JsonGenerator json, String textName, String base64Name, ByteString bytes) throws IOException {
-    if (bytes.isValidUtf8()) {
-      json.writeStringField(textName, bytes.toStringUtf8());
-    } else {
-      json.writeBinaryField(base64Name, bytes.toByteArray());
-    }
+    CliFault fault = answer.fault();
+    List<KeyState> keys = request.keys();
+    Matcher place = PLACE.matcher(fault.text());
+    boolean isPlaced = place.find();
+    String key = keys.get(isPlaced ? Integer.parseInt(place.group(1)) : 0).name();
+    String what = isPlaced || keys.size() == 1 ? "the key " : "the batch that begins with the key ";
+    throw new CliFault(fault.exitCode(), what + key + " was refused: " + place.replaceFirst(""));
   }
 
   @Override
@@ -245,10 +246,20 @@ final class RaftKvStore implements LiveSource, CopyTarget {
             HexFormat.of().toHexDigits(lease),
             "ttl",
             Math.min(seconds, LEASE_SECONDS_MAX) + "s");
-    Answer answer = call("POST", "/leases", JsonText.of(fields));
-    if (!answer.json().path("code").asText().equals("lease_exists")) {
-      var _ = answer.orFail();
+    for (int attempt = 0; attempt < 2; attempt++) { // a lease that exists may end at any time
+      Answer answer = call("POST", "/leases", JsonText.of(fields));
+      if (!answer.json().path("code").asText().equals("lease_exists")) {
+        var _ = answer.orFail();
+        return;
+      }
+      if (timeToLive(lease) > 0) {
+        return;
+      }
     }
+    throw new CliFault(
+        CliFault.REFUSED,
+        "the lease %016x belongs to another user of RaftKV; let it end, or import as an admin"
+            .formatted(lease));
   }
 
   @Override

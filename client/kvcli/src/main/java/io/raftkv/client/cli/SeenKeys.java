@@ -29,8 +29,7 @@ final class SeenKeys {
 
   /** Adds the key, and returns whether it is new. */
   boolean add(ByteString key) {
-    key.asReadOnlyByteBufferList().forEach(hash::update);
-    ByteBuffer digest = ByteBuffer.wrap(hash.digest());
+    ByteBuffer digest = digest(key);
     if (!insert(slots, digest.getLong(), digest.getLong())) {
       return false;
     }
@@ -41,18 +40,33 @@ final class SeenKeys {
     return true;
   }
 
+  boolean contains(ByteString key) {
+    ByteBuffer digest = digest(key);
+    int at = place(slots, digest.getLong(), digest.getLong());
+    return slots[at] != 0 || slots[at + 1] != 0;
+  }
+
+  private ByteBuffer digest(ByteString key) {
+    key.asReadOnlyByteBufferList().forEach(hash::update);
+    return ByteBuffer.wrap(hash.digest());
+  }
+
   private static boolean insert(long[] slots, long one, long two) {
+    int at = place(slots, one, two);
+    boolean isNew = slots[at] == 0 && slots[at + 1] == 0;
+    slots[at] = one;
+    slots[at + 1] = two;
+    return isNew;
+  }
+
+  /** Returns the index of the slot that has the two numbers, or of the empty one for them. */
+  private static int place(long[] slots, long one, long two) {
     int mask = slots.length / 2 - 1;
     for (int slot = (int) one & mask; ; slot = (slot + 1) & mask) {
       long first = slots[2 * slot];
       long second = slots[2 * slot + 1];
-      if (first == one && second == two) {
-        return false;
-      }
-      if (first == 0 && second == 0) {
-        slots[2 * slot] = one;
-        slots[2 * slot + 1] = two;
-        return true;
+      if ((first == one && second == two) || (first == 0 && second == 0)) {
+        return 2 * slot;
       }
     }
   }

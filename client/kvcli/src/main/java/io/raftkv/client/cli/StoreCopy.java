@@ -1,5 +1,7 @@
 package io.raftkv.client.cli;
 
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** One run of a copy between stores: the copy, the changes after it, and a comparison. */
@@ -8,6 +10,7 @@ final class StoreCopy {
   private final CopySource from;
   private final CopyTarget to;
   private final String prefix;
+  private final Preparation preparation;
   private final StepProgress progress;
   private final CopiedLeases leases;
 
@@ -16,14 +19,37 @@ final class StoreCopy {
       CopySource from,
       CopyTarget to,
       String prefix,
+      Preparation preparation,
       StepProgress progress,
       CopiedLeases leases) {
     this.cli = cli;
     this.from = from;
     this.to = to;
     this.prefix = prefix;
+    this.preparation = preparation;
     this.progress = progress;
     this.leases = leases;
+  }
+
+  /** The steps before the first key is copied. */
+  interface Preparation {
+    /** The preparation of a copy that begins at once. */
+    Preparation NONE = new Preparation() {};
+
+    /** Checks the keys, and returns the revision that was checked; 0 for none. */
+    default long check(StepProgress progress) {
+      return 0;
+    }
+
+    /** Returns whether the copy deletes the keys that only the target has. */
+    default boolean deletes() {
+      return false;
+    }
+
+    /** Passes on the deletions of these keys after the check, and returns their number. */
+    default long forEachDeletion(Consumer<KeyState> each) {
+      return 0;
+    }
   }
 
   /**
@@ -32,15 +58,17 @@ final class StoreCopy {
    * @param keys the number of keys of the first copy
    * @param revision the last revision of the source that the target has
    * @param changes the number of changes after the first copy
+   * @param deleted the number of deleted keys, which only the target had
    */
-  record Copied(long keys, long revision, long changes) {}
+  record Copied(long keys, long revision, long changes, long deleted) {}
 
   /** Copies the keys of a source that does not change, and returns the result. */
-  static Copied once(KvCli cli, CopySource from, CopyTarget to, String prefix) {
+  static Copied once(
+      KvCli cli, CopySource from, CopyTarget to, String prefix, Preparation preparation) {
     try (StepProgress progress = new StepProgress(cli);
         CopiedLeases leases = CopiedLeases.renewing(from, to);
         StopSignals signals = StopSignals.catching()) {
-      StoreCopy run = new StoreCopy(cli, from, to, prefix, progress, leases);
+      StoreCopy run = new StoreCopy(cli, from, to, prefix, preparation, progress, leases);
       CopyWriter writer = new CopyWriter(to, leases, signals, progress);
       Copied copied = run.copy(writer, signals);
       writer.restoreLost(from, prefix, copied.revision());
@@ -56,10 +84,16 @@ final class StoreCopy {
    * @param follow whether to apply the changes of the source until the user ends it
    * @throws CliFault if a key is missing or different at the end, or if a store fails
    */
-  static void live(KvCli cli, LiveSource from, CopyTarget to, String prefix, boolean follow) {
+  static void live(
+      KvCli cli,
+      LiveSource from,
+      CopyTarget to,
+      String prefix,
+      Preparation preparation,
+      boolean follow) {
     try (StepProgress progress = new StepProgress(cli);
         CopiedLeases leases = CopiedLeases.renewing(from, to)) {
-      StoreCopy run = new StoreCopy(cli, from, to, prefix, progress, leases);
+      StoreCopy run = new StoreCopy(cli, from, to, prefix, preparation, progress, leases);
       Copied copied = run.copyAndFollow(from, follow);
       StoreComparison.Result result = run.compare(from, copied.revision());
       progress.makeRoom();
@@ -81,7 +115,8 @@ final class StoreCopy {
           "Following the changes in " + from.name() + "; press Ctrl-C to end and to compare");
       long last = follower.run();
       print("Applied %d changes, up to revision %d".formatted(follower.changes(), last));
-      return new Copied(copied.keys(), last, follower.changes());
+      var _ = leases.bringWithoutKeys(progress::say); // no watch reports new leases
+      return new Copied(copied.keys(), last, follower.changes(), copied.deleted());
     }
   }
 
@@ -117,10 +152,17 @@ final class StoreCopy {
 
   /** Copies all keys. */
   private Copied copy(CopyWriter writer) {
-    KeyScan keys = from.scan(prefix, 0);
+    KeyScan keys = from.scan(prefix, preparation.check(progress));
     String low = to.prepare(prefix, keys.revision());
     if (low != null) {
       progress.say(low);
+    }
+    long deleted = 0;
+    if (preparation.deletes()) { // first, because the copy may need their memory
+      progress.begin("Delete");
+      deleted = preparation.forEachDeletion(writer::add);
+      writer.send();
+      print("Deleted %d keys that %s does not have".formatted(deleted, from.name()));
     }
     progress.begin("Copy", keys.total());
     long copied = 0;
@@ -133,7 +175,11 @@ final class StoreCopy {
     if (leases.count() > 0) {
       print("Leases copied with them: " + leases.count());
     }
-    return new Copied(copied, keys.revision(), 0);
+    int withoutKeys = leases.bringWithoutKeys(progress::say);
+    if (withoutKeys > 0) {
+      print("Leases without keys: " + withoutKeys);
+    }
+    return new Copied(copied, keys.revision(), 0, deleted);
   }
 
   private void print(String text) {
@@ -147,7 +193,7 @@ final class StoreCopy {
   private void report(Copied copied, StoreComparison.Result result) {
     boolean same = result.missing() + result.different() == 0;
     if (cli.json()) {
-      cli.print(
+      Map<String, Object> fields =
           KeyCommands.fields(
               "revision",
               copied.revision(),
@@ -162,7 +208,11 @@ final class StoreCopy {
               to instanceof EtcdStore ? "only_in_etcd" : "only_in_raftkv",
               result.more(),
               "status",
-              same ? "success" : "different"));
+              same ? "success" : "different");
+      if (preparation.deletes()) {
+        fields.put("deleted", copied.deleted());
+      }
+      cli.print(fields);
     } else {
       result.differences().forEach(cli.out()::println);
       cli.out()

@@ -99,6 +99,11 @@ final class CannedServer implements AutoCloseable {
     return List.copyOf(requests);
   }
 
+  /** Returns the requests that are no GET. */
+  List<String> writes() {
+    return requests().stream().filter(request -> !request.startsWith("GET ")).toList();
+  }
+
   @Override
   public void close() {
     server.stop(0);

@@ -122,6 +122,64 @@ final class EtcdImportTest {
     }
   }
 
+  @Test
+  void copiesLeasesWithoutKeysButNotThoseOfOtherPrefixes() throws IOException {
+    try (FakeEtcd etcd = new FakeEtcd().with("a", "1", 61).with("d", "", 0).withLease(60);
+        CannedServer server = CannedServer.http("127.0.0.1", STORED)) {
+      Ended ended =
+          cli(server, "import", "--from-etcd", etcd.url(), "--no-follow", "--prefix", "d");
+      assertTrue(ended.out().contains("Leases without keys: 1\n"), ended.toString());
+      assertEquals(
+          List.of("POST /leases {\"id\":\"000000000000003c\",\"ttl\":\"60s\"}"),
+          server.writes().stream().filter(each -> each.startsWith("POST /leases ")).toList());
+    }
+  }
+
+  @Test
+  void deletesKeysThatEtcdLacksOnlyIfTold() throws IOException {
+    try (FakeEtcd etcd = new FakeEtcd().with("a", "1", 0).with("b", "2", 0);
+        CannedServer server = CannedServer.http("127.0.0.1", STORED)) {
+      String sound = "'" + etcd.url() + "' is sound: 2 keys would be imported\n";
+      assertEquals(
+          new Ended(0, sound + "only in RaftKV: d\n1 keys would be deleted\n", ""),
+          cli(server, "import", "--from-etcd", etcd.url(), "--dry-run", "--delete"));
+      assertEquals(List.of(), server.writes());
+      assertEquals(0, cli(server, "import", "--from-etcd", etcd.url(), "--no-follow").code());
+      assertEquals(1, batches(server).size());
+      int before = server.requests().size();
+      Ended ended =
+          cli(
+              server,
+              "import",
+              "--from-etcd",
+              etcd.url(),
+              "--no-follow",
+              "--delete",
+              "--prefix",
+              "a");
+      assertTrue(ended.out().startsWith("Deleted 1 keys that etcd does not have\n"), ended.out());
+      assertEquals("{'operations':[{'op':'delete','key':'d'}]}", batches(server).get(1));
+      assertEquals(
+          List.of("GET /keys?limit=0&values=true&prefix=a&count=true "),
+          server.requests().stream()
+              .skip(before)
+              .filter(each -> each.contains("values=true"))
+              .distinct()
+              .toList());
+    }
+  }
+
+  @Test
+  void aValueThatIsTooLargeIsRefusedBeforeRevisionsLeap() throws IOException {
+    try (FakeEtcd etcd = new FakeEtcd().with("a", "1", 60).with("z", "x".repeat(101), 0);
+        CannedServer server = CannedServer.http("127.0.0.1", "{\"max_request_size\":100}")) {
+      Ended ended = cli(server, "import", "--from-etcd", etcd.url());
+      assertTrue(ended.err().contains("the key z has a value of 101 bytes"), ended.err());
+      assertEquals(ended, cli(server, "import", "--from-etcd", etcd.url(), "--dry-run"));
+      assertEquals(List.of(), server.writes());
+    }
+  }
+
   /** A follower between a fake etcd and a server with prepared answers. */
   private static CopyFollower follower(
       EtcdStore etcd, RaftKvStore server, StopSignals signals, KvCli cli) {
@@ -244,6 +302,7 @@ final class EtcdImportTest {
         "import                                        | 2 | name the FILE to import",
         "import --prefix a FILE                        | 2 | go with --from-etcd URL",
         "import --from-etcd http://127.0.0.1:1 FILE    | 2 | do not go with --from-etcd",
+        "import --delete FILE                          | 2 | --delete goes with --from-etcd",
         "import --from-etcd ftp://127.0.0.1            | 2 | must be http or https",
         "import --from-etcd a,b                        | 2 | the address of one member",
         "import --from-etcd a --etcd-ca-cert x         | 2 | need https://",

@@ -104,11 +104,11 @@ final class EtcdSnapshotTest {
               .contains(
                   "POST /batch {\"operations\":[{\"op\":\"put\",\"key\":\"leased\",\"value\":\"1\","
                       + "\"lease\":\"0000000000000011\"}]}"));
-      int before = server.requests().size();
+      int before = server.writes().size();
       assertEquals(
           new Ended(0, "'" + file + "' is sound: 253 keys would be imported\n", ""),
           Ended.of(address, "import", "--dry-run", "--from-etcd-snapshot", file.toString()));
-      assertEquals(before, server.requests().size());
+      assertEquals(before, server.writes().size());
     }
   }
 

@@ -96,7 +96,7 @@ final class ExportImportTest {
       assertEquals(
           new Ended(0, "'" + file + "' is sound: 4 keys would be imported\n", ""),
           cli(server, "import", "--dry-run", file.toString()));
-      assertEquals(List.of(), server.requests());
+      assertEquals(List.of(), server.writes());
       assertEquals(
           new Ended(0, "Imported 4 keys from '" + file + "'\n", ""),
           cli(server, "import", file.toString()));
@@ -106,7 +106,7 @@ final class ExportImportTest {
                   + "{\"op\":\"put\",\"key\":\"b/1\",\"value_base64\":\"/w==\",\"ttl\":\"9500ms\"},"
                   + "{\"op\":\"put\",\"key\":\"c\",\"value\":\"\"},"
                   + "{\"op\":\"put\",\"key_base64\":\"/w==\",\"value\":\"x\"}]}"),
-          server.requests());
+          server.writes());
       assertEquals(
           "{\"file\":\"" + file + "\",\"count\":1,\"dry_run\":false,\"status\":\"success\"}\n",
           cli(server, "--json", "import", "--skip", "3", file.toString()).out());
@@ -137,7 +137,7 @@ final class ExportImportTest {
               + "\n",
           ended.err());
       assertEquals(CliFault.REFUSED, ended.code());
-      assertEquals(3, server.requests().size());
+      assertEquals(3, server.writes().size());
     }
   }
 
@@ -146,7 +146,11 @@ final class ExportImportTest {
     Path file = Files.writeString(folder.resolve("keys.jsonl"), LINES);
     try (CannedServer server =
         CannedServer.answering(
-            _ -> new Reply(503, "{\"error\":\"outcome unknown\",\"code\":\"outcome_unknown\"}"))) {
+            request ->
+                request.startsWith("GET")
+                    ? Reply.ok("{}")
+                    : new Reply(
+                        503, "{\"error\":\"outcome unknown\",\"code\":\"outcome_unknown\"}"))) {
       assertEquals(
           "Error: outcome unknown; stopped at the first lines, start again with kvcli import "
               + file
@@ -161,7 +165,7 @@ final class ExportImportTest {
     Path file = Files.writeString(folder.resolve("keys.jsonl"), big.repeat(3));
     try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
       assertEquals(0, cli(server, "import", file.toString()).code());
-      assertEquals(3, server.requests().size());
+      assertEquals(3, server.writes().size());
     }
   }
 
@@ -183,7 +187,7 @@ final class ExportImportTest {
         "{\"key\":\"a\",\"value\":\"\",\"ttl\":0} | ttl must be a positive number",
         "{\"key\":\"a\",\"value\":\"\",\"ttl\":1.5} | ttl must be a positive number",
         "{\"key\":\"a\",\"value\":\"\",\"t\\u001b\":1} | unknown field: t?",
-        "''                                       | not a JSON object",
+        "{\"key\":\"a\",\"value\":\"\\ud800\"}     | value has half a surrogate pair",
       })
   void writesNothingFromAnInvalidFile(String line, String expected) throws IOException {
     Path file = Files.writeString(folder.resolve("keys.jsonl"), LINES + line + "\n" + LINES);

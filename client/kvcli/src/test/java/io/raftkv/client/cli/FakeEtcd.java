@@ -14,6 +14,8 @@ import io.raftkv.protocol.etcd.LeaseGrantResponse;
 import io.raftkv.protocol.etcd.LeaseGrpc;
 import io.raftkv.protocol.etcd.LeaseKeepAliveRequest;
 import io.raftkv.protocol.etcd.LeaseKeepAliveResponse;
+import io.raftkv.protocol.etcd.LeaseLeasesRequest;
+import io.raftkv.protocol.etcd.LeaseLeasesResponse;
 import io.raftkv.protocol.etcd.LeaseRevokeRequest;
 import io.raftkv.protocol.etcd.LeaseRevokeResponse;
 import io.raftkv.protocol.etcd.LeaseTimeToLiveRequest;
@@ -79,6 +81,11 @@ final class FakeEtcd implements AutoCloseable {
     if (lease != 0) {
       leases.put(lease, lease);
     }
+    return this;
+  }
+
+  FakeEtcd withLease(long lease) {
+    leases.put(lease, lease);
     return this;
   }
 
@@ -208,6 +215,13 @@ final class FakeEtcd implements AutoCloseable {
     }
 
     @Override
+    public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> to) {
+      LeaseLeasesResponse.Builder all = LeaseLeasesResponse.newBuilder();
+      leases.keySet().forEach(id -> all.addLeasesBuilder().setID(id));
+      answer(to, all.build());
+    }
+
+    @Override
     public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> to) {
       leases.remove(request.getID());
       answer(to, LeaseRevokeResponse.getDefaultInstance());
@@ -223,6 +237,11 @@ final class FakeEtcd implements AutoCloseable {
               .setID(request.getID())
               .setTTL(seconds)
               .setGrantedTTL(seconds)
+              .addAllKeys(
+                  keys.values().stream()
+                      .filter(key -> key.getLease() == request.getID())
+                      .map(KeyValue::getKey)
+                      .toList())
               .build());
     }
 

@@ -89,6 +89,14 @@ final class FakeStore implements LiveSource, CopyTarget {
   }
 
   @Override
+  public Set<Long> leasesWithoutKeys(Set<Long> except) {
+    Set<Long> unused = new HashSet<>(leases.keySet());
+    unused.removeAll(except);
+    keys.values().forEach(key -> unused.remove(key.lease()));
+    return unused;
+  }
+
+  @Override
   public LeaseSource leases() {
     return this;
   }

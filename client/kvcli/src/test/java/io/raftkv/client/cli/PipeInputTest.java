@@ -66,7 +66,7 @@ final class PipeInputTest {
       assertEquals(
           new Ended(0, "Imported 5001 keys from '" + pipe + "'\n", ""),
           cli(server, "", "import", pipe.toString()));
-      assertEquals(11, server.requests().size());
+      assertEquals(11, server.writes().size());
     }
   }
 
@@ -79,7 +79,7 @@ final class PipeInputTest {
       assertEquals(
           new Ended(0, "Imported 2 keys from '-'\n", ""),
           cli(server, LINE.repeat(3), "import", "--skip", "1", "-"));
-      assertEquals(1, server.requests().size());
+      assertEquals(1, server.writes().size());
     }
   }
 
@@ -90,8 +90,10 @@ final class PipeInputTest {
     Path file = Files.writeString(folder.resolve("keys"), line.repeat(20_000));
     try (CannedServer server =
         CannedServer.answering(
-            _ -> {
-              write(file, new byte[0]);
+            request -> {
+              if (request.startsWith("POST")) {
+                write(file, new byte[0]);
+              }
               return Reply.ok("{}");
             })) {
       Ended ended = cli(server, "", "import", file.toString());
@@ -103,11 +105,12 @@ final class PipeInputTest {
   @Test
   void readsASnapshotOfEtcdFromAPipe() throws Exception {
     InputStream packed = PipeInputTest.class.getResourceAsStream("etcd-3.6.db.gz");
-    try (InputStream in = new GZIPInputStream(Objects.requireNonNull(packed))) {
+    try (InputStream in = new GZIPInputStream(Objects.requireNonNull(packed));
+        CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
       Path pipe = pipeOf(in.readAllBytes());
       assertEquals(
           new Ended(0, "'" + pipe + "' is sound: 253 keys would be imported\n", ""),
-          Ended.of(Map.of(), "import", "--dry-run", "--from-etcd-snapshot", pipe.toString()));
+          cli(server, "", "import", "--dry-run", "--from-etcd-snapshot", pipe.toString()));
     }
   }
 

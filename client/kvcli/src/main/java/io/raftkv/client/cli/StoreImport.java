@@ -1,0 +1,76 @@
+package io.raftkv.client.cli;
+
+import com.google.protobuf.ByteString;
+import java.util.function.Consumer;
+
+/** The steps of an import from etcd that come before the copy: the check, and the deletions. */
+final class StoreImport implements StoreCopy.Preparation {
+  private final CopySource from;
+  private final RaftKvStore to;
+  private final String prefix;
+  private final boolean deletes;
+  private final boolean ignoresQuota;
+  private final SeenKeys present = new SeenKeys();
+  private long revision;
+  private long keys;
+
+  /**
+   * Creates the steps.
+   *
+   * @param deletes whether to delete the keys with the prefix that the source does not have
+   */
+  StoreImport(
+      CopySource from, RaftKvStore to, String prefix, boolean deletes, boolean ignoresQuota) {
+    this.from = from;
+    this.to = to;
+    this.prefix = prefix;
+    this.deletes = deletes;
+    this.ignoresQuota = ignoresQuota;
+  }
+
+  @Override
+  public long check(StepProgress progress) {
+    keys = new ImportCheck(to, ignoresQuota).run(each -> read(each, progress), prefix, deletes);
+    if (deletes) { // the caller may be allowed to read keys that it may not write
+      var _ = new ImportCheck(to, true).run(this::forEachDeletion, prefix, false);
+    }
+    return revision;
+  }
+
+  private void read(Consumer<KeyState> each, StepProgress progress) {
+    KeyScan scan = from.scan(prefix, revision);
+    revision = scan.revision();
+    progress.begin("Check", scan.total());
+    for (long done = 1; scan.hasNext(); done++) {
+      KeyState key = scan.next();
+      each.accept(key);
+      if (deletes) {
+        var _ = present.add(key.key());
+      }
+      progress.setDone(done);
+    }
+  }
+
+  /** Returns the number of checked keys. */
+  long keys() {
+    return keys;
+  }
+
+  @Override
+  public boolean deletes() {
+    return deletes;
+  }
+
+  @Override
+  public long forEachDeletion(Consumer<KeyState> each) {
+    long count = 0;
+    for (KeyScan stored = to.scan(prefix, RaftKvKeys.LATEST); stored.hasNext(); ) {
+      ByteString key = stored.next().key();
+      if (!present.contains(key)) {
+        each.accept(KeyState.absent(key));
+        count++;
+      }
+    }
+    return count;
+  }
+}
