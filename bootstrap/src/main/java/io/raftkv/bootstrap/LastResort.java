@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap;
 
 import io.raftkv.bootstrap.logging.LogSetup;
+import io.raftkv.bootstrap.node.Node;
 import io.raftkv.bootstrap.node.StartFault;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The constructor loads every class that is needed to end the process, because no class can be
  * loaded once memory has run out.
  */
-final class LastResort implements Thread.UncaughtExceptionHandler {
+final class LastResort implements Thread.UncaughtExceptionHandler, Node.StartListener {
   private static final Logger LOG = LogManager.getLogger(LastResort.class);
   private static final int RESERVE_BYTES = 2 << 20;
   private static final byte[] NONE = {};
@@ -34,7 +35,7 @@ final class LastResort implements Thread.UncaughtExceptionHandler {
   private final int exitCode;
   private final PrintStream stderr;
 
-  /** The data folder while the server starts; null once the server serves. */
+  /** The data folder while the server starts; null once the server is ready. */
   private volatile @Nullable Path starting;
 
   /** Memory that is released when the heap is full, so that the error can still be reported. */
@@ -59,16 +60,21 @@ final class LastResort implements Thread.UncaughtExceptionHandler {
   }
 
   /**
-   * Notes that the server starts. Until {@link #started}, an Error in any thread is reported as the
+   * Notes that the server starts. Until {@link #ready}, an Error in any thread is reported as the
    * reason why the server cannot start.
    */
   void starting(Path dataFolder) {
     starting = dataFolder;
   }
 
-  /** Notes that the server serves. */
-  void started() {
+  @Override
+  public void ready() {
     starting = null;
+  }
+
+  @Override
+  public void refused(String reason) {
+    cannotStart(reason, exitCode);
   }
 
   /**

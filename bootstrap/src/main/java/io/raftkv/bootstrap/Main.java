@@ -74,10 +74,9 @@ public final class Main {
       Node node = Node.of(configuration);
       // Registered before the start, because the start may read a log for minutes.
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, ending), "raftkv-stop"));
+      node.guardHeap(lastResort);
       String reason = node.start();
-      if (reason == null) {
-        lastResort.started();
-      } else if (ending.compareAndSet(false, true)) {
+      if (reason != null && ending.compareAndSet(false, true)) {
         lastResort.cannotStart(reason, CANNOT_RUN);
       }
     } catch (Throwable fault) { // else threads that already run would keep a dead server alive

@@ -10,7 +10,9 @@ import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -89,7 +91,17 @@ final class StartCheck {
    */
   Decision decide(@Nullable Member known, Incarnation fresh, @Nullable View snapshot)
       throws IOException {
+    requireAccess(options.raftFolder());
     return known == null ? decideForNewNode(fresh, snapshot) : decideForKnownNode(known, snapshot);
+  }
+
+  /** Fails if a folder is closed to this process. Its files would otherwise seem to be lost. */
+  private static void requireAccess(Path folder) throws IOException {
+    try {
+      folder.getFileSystem().provider().checkAccess(folder, AccessMode.READ, AccessMode.WRITE);
+    } catch (NoSuchFileException e) {
+      // The caller decides what a missing folder means.
+    }
   }
 
   private Decision decideForKnownNode(Member member, @Nullable View snapshot) throws IOException {
@@ -110,6 +122,7 @@ final class StartCheck {
               + " folders away and start it with raft.join_addr");
     }
     Path log = options.logFolder(member.clusterId());
+    requireAccess(log);
     if (!new VoteFile(log).exists()) {
       if (!member.pending()) {
         return new Decision.Refused(
@@ -228,7 +241,9 @@ final class StartCheck {
     String listed = members.get(identity.nodeId());
     if (listed == null) {
       return new Decision.Refused(
-          "raft.initial_cluster does not name this node, " + identity.nodeId());
+          "raft.initial_cluster does not name this node, "
+              + identity.nodeId()
+              + "; set raft.node_id to a name in that list, or let the node join by raft.join_addr");
     }
     if (!listed.equals(identity.address())) {
       return new Decision.Refused(
@@ -237,7 +252,8 @@ final class StartCheck {
               + " is at "
               + listed
               + ", and raft.raft_addr says "
-              + identity.address());
+              + identity.address()
+              + "; give both the same address");
     }
     return new Decision.Create(
         Member.create(identity.nodeId(), clusterId(members, snapshot), fresh), members);

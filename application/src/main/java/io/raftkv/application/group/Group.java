@@ -1,6 +1,7 @@
 package io.raftkv.application.group;
 
 import io.raftkv.application.api.Snapshots;
+import io.raftkv.application.port.GrowthObserver;
 import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.ReplicatedState;
@@ -32,7 +33,6 @@ import java.util.function.Supplier;
  */
 public final class Group {
   private final StateMachine stateMachine;
-  private final ReplicatedState state;
   private final Replication replication;
   private final GroupCommit commit;
   private final ReadGate readGate;
@@ -42,6 +42,7 @@ public final class Group {
   private final Expiry expiry;
   private final Snapshots snapshots;
   private final WatchHub watches;
+  private volatile ReplicatedState state;
 
   /**
    * Creates a group. Nothing is read from disk before {@link #start}.
@@ -88,6 +89,11 @@ public final class Group {
     watches =
         new WatchHub(stateMachine, readGate, store::isOpen, watching, observer, System::nanoTime);
     publication.onPublished(watches::published);
+  }
+
+  /** Sets the observer of the state's growth. Call this before {@link #start}. */
+  public void observe(GrowthObserver growth) {
+    state = ReplicatedState.of(stateMachine, growth);
   }
 
   /**

@@ -37,9 +37,15 @@ public interface ReplicatedState {
 
   /** Returns the state of a state machine, whose calls run one at a time. */
   static ReplicatedState of(StateMachine machine) {
+    return of(machine, GrowthObserver.NONE);
+  }
+
+  /** Returns the state of a state machine, whose growth is observed. */
+  static ReplicatedState of(StateMachine machine, GrowthObserver growth) {
     return new ReplicatedState() {
       @Override
       public synchronized List<Outcome> apply(LogEntry entry) {
+        growth.applying();
         return machine.apply(entry);
       }
 
@@ -61,7 +67,9 @@ public interface ReplicatedState {
 
       @Override
       public synchronized StateLoader loader() {
-        return machine.loader();
+        StateLoader loader = machine.loader();
+        loader.onKey(growth::loading);
+        return loader;
       }
 
       @Override

@@ -83,6 +83,7 @@ final class GroupFactory implements AutoCloseable {
           task -> Thread.ofPlatform().name("raftkv-watch").daemon().unstarted(task));
   private final Lazy<NodeState> status;
   private final OwnCondition condition;
+  private final HeapGuard guard;
   private @Nullable PeerNetwork network;
 
   @Inject
@@ -107,6 +108,7 @@ final class GroupFactory implements AutoCloseable {
     this.clock = clock;
     this.status = status;
     this.condition = condition;
+    this.guard = new HeapGuard(configuration);
   }
 
   /**
@@ -132,6 +134,7 @@ final class GroupFactory implements AutoCloseable {
             clock,
             watching,
             meters);
+    group.observe(guard);
     meters.count(group.watches()::watches);
     LeaseMeters.bind(registry, group.stateMachine(), group.leaseClock());
     return group;
@@ -146,15 +149,18 @@ final class GroupFactory implements AutoCloseable {
   Group create(long shard, Map<String, String> founders, int shards) {
     Retention whole = retention();
     long parts = 1L + shards;
-    return new Group(
-        options(
-            new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts),
-            Math.min(configuration.value(WalSettings.BATCH_BYTES), SHARD_BATCH_BYTES)),
-        _ -> raft(shard, founders),
-        new NoPointReadCache(),
-        clock,
-        watching,
-        new WatchMeters(registry));
+    Group group =
+        new Group(
+            options(
+                new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts),
+                Math.min(configuration.value(WalSettings.BATCH_BYTES), SHARD_BATCH_BYTES)),
+            _ -> raft(shard, founders),
+            new NoPointReadCache(),
+            clock,
+            watching,
+            new WatchMeters(registry));
+    group.observe(guard);
+    return group;
   }
 
   private Replication raft(long shard, Map<String, String> founders) {
@@ -198,6 +204,11 @@ final class GroupFactory implements AutoCloseable {
   /** Returns a way to find out whether the shard goes on without this node. */
   Dismissal dismissalFrom(long shard) {
     return network().dismissalFrom(nameOf(shard));
+  }
+
+  /** Returns the guard that observes all groups. */
+  HeapGuard heapGuard() {
+    return guard;
   }
 
   ShardFolders folders() {

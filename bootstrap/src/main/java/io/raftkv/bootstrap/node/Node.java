@@ -76,6 +76,20 @@ public final class Node implements LocalServer {
     this.readyLine = readyLine;
   }
 
+  /** The owner of a process whose node starts. A cluster's node reads data until it is ready. */
+  public interface StartListener {
+    /** Ends the process, because the data do not fit into the heap. Called on any thread. */
+    void refused(String reason);
+
+    /** Notes that the node is ready for the first time. */
+    void ready();
+  }
+
+  /** Watches the heap until the node is ready. Call this before {@link #start}. */
+  public void guardHeap(StartListener listener) {
+    groups.heapGuard().arm(listener);
+  }
+
   /**
    * Creates the node that the configuration describes.
    *
@@ -148,7 +162,8 @@ public final class Node implements LocalServer {
     } catch (BindException e) {
       return StartFault.listening(e, "choose another --raft.raft-addr");
     } catch (IOException e) {
-      return StartFault.storing(e, configuration.value(Settings.DATA_DIR));
+      return StartFault.storing(
+          e, configuration.value(Settings.DATA_DIR), configuration.logFolder());
     }
   }
 
@@ -161,7 +176,7 @@ public final class Node implements LocalServer {
       String fault = endpoints.open();
       listening = fault == null;
       if (listening) {
-        ticks.watch(ownsJvm);
+        ticks.watch(ownsJvm, groups.heapGuard());
       }
       return fault;
     }

@@ -5,9 +5,13 @@ import io.raftkv.bootstrap.fault.IoReason;
 import io.raftkv.bootstrap.tls.TlsFault;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -16,6 +20,7 @@ import org.apache.logging.log4j.Logger;
 public final class StartFault {
   private static final Logger LOG = LogManager.getLogger(StartFault.class);
   private static final long MIB = 1L << 20;
+  private static final Pattern DAMAGE = Pattern.compile(" is (damaged|corrupt)");
 
   private StartFault() {}
 
@@ -36,12 +41,33 @@ public final class StartFault {
 
   /** Returns the message for a data folder that cannot be used. */
   static String storing(IOException fault, Path dataFolder) {
-    return "the data folder "
-        + absolute(dataFolder)
+    String reason = IoReason.of(fault);
+    // Another folder would be no cure for damage: the server would start without its data.
+    String advice =
+        DAMAGE.matcher(reason).find()
+            ? "put the file back from a copy, or restore a backup (raftkv restore); a node of a cluster can also be removed and join again with empty folders"
+            : IoReason.advice(fault, "choose another --storage.data-dir");
+    return "the data folder " + absolute(dataFolder) + " cannot be used: " + reason + "; " + advice;
+  }
+
+  /** Returns the message for the folder that has failed, of the two that a node may have. */
+  static String storing(IOException fault, Path dataFolder, Path logFolder) {
+    Path log = absolute(logFolder);
+    Path file =
+        fault instanceof FileSystemException named && named.getFile() != null
+            ? absolute(Path.of(named.getFile()))
+            : absolute(dataFolder);
+    if (absolute(dataFolder).startsWith(file)
+        || log.startsWith(absolute(dataFolder))
+        || !(file.startsWith(log) || log.startsWith(file))) {
+      return storing(fault, dataFolder);
+    }
+    return "the folder of the Raft log "
+        + log
         + " cannot be used: "
         + IoReason.of(fault)
         + "; "
-        + IoReason.advice(fault, "choose another --storage.data-dir");
+        + IoReason.advice(fault, "choose another --raft.raft-dir");
   }
 
   /** Returns the message for a file of the audit log that cannot be written. */
@@ -71,13 +97,21 @@ public final class StartFault {
     return switch (fault) {
       case TlsFault tls -> String.valueOf(tls.getMessage());
       case OutOfMemoryError memory -> outOfMemory(memory, dataFolder);
+      case UncheckedIOException files ->
+          storing(Objects.requireNonNull(files.getCause()), dataFolder);
+      case CompletionException later when later.getCause() != null ->
+          later.getCause() instanceof IOException files
+              ? storing(files, dataFolder)
+              : of(later.getCause(), dataFolder);
       case LinkageError linkage ->
           "a library is missing or of another version ("
               + linkage
               + "); rebuild, or unpack the distribution anew";
       default -> {
         LOG.fatal("the start failed", fault);
-        yield "an internal error, which the log shows: " + fault;
+        yield "an internal error, which the log shows: "
+            + fault
+            + "; check the data by raftkv verify, and report the error with that log";
       }
     };
   }
@@ -87,6 +121,13 @@ public final class StartFault {
     if (kind.contains("native thread")) {
       return "the system allows no more threads; raise the limit (ulimit -u, or the container's)";
     }
+    long heap = Runtime.getRuntime().maxMemory();
+    long needed = HeapNeed.bytes(dataFolder, dataFolder.resolve("raft"), 0, 0, heap);
+    return heapTooSmall(kind, dataFolder, needed);
+  }
+
+  /** Returns the message for data that need a larger heap. */
+  static String heapTooSmall(String kind, Path dataFolder, long neededBytes) {
     return "out of memory ("
         + kind
         + "): the heap may grow to "
@@ -95,8 +136,8 @@ public final class StartFault {
         + absolute(dataFolder)
         + " take "
         + size(dataFolder)
-        + " on disk; set a larger heap by -Xmx: KVSTORE_OPTS=-Xmx2g, or java -Xmx2g -jar"
-        + " raftkv.jar";
+        + " on disk; set a larger heap by -Xmx, of about %1$d MiB: KVSTORE_OPTS=-Xmx%1$dm, or java -Xmx%1$dm -jar raftkv.jar"
+            .formatted(neededBytes / MIB);
   }
 
   private static String size(Path folder) {

@@ -118,11 +118,12 @@ final class Ticks {
   }
 
   /** Starts the tasks of a node that listens, even before it serves. */
-  void watch(boolean ownsJvm) {
+  void watch(boolean ownsJvm, HeapGuard guard) {
     tls.ifPresent(own -> every(FILES, files, own::look));
     every(HealthJudge.PERIOD, health::look);
     every(HealthJudge.PERIOD, endpoints::look);
     if (ownsJvm) {
+      every(UPKEEP, () -> guard.look(() -> status.status().notReady() == null));
       every(UnusedHeap.PERIOD, UnusedHeap.ofThisProcess()::look);
     }
     every(DiskWatch.PERIOD, dataDisk, disk::look);

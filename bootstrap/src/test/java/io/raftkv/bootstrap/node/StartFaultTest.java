@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,20 @@ final class StartFaultTest {
     assertTrue(
         StartFault.of(new OutOfMemoryError("unable to create native thread: x"), folder)
             .contains("ulimit -u"));
+  }
+
+  @Test
+  void theCureFitsTheFolderAndTheFault() {
+    Path data = Path.of("/d");
+    String ofLog = StartFault.storing(new AccessDeniedException("/l"), data, Path.of("/l/raft"));
+    assertTrue(
+        ofLog.startsWith("the folder of the Raft log /l/raft") && ofLog.endsWith("raft-dir"),
+        ofLog);
+    String ofData = StartFault.storing(new AccessDeniedException("/d/wal"), data, Path.of("/l"));
+    assertTrue(ofData.endsWith("--storage.data-dir"), ofData);
+    IOException damage = new IOException("/d/member.properties is damaged: it names no format");
+    String wrapped = StartFault.of(new CompletionException(damage), data);
+    assertTrue(wrapped.contains("no format; put the file back from a copy"), wrapped);
   }
 
   @Test

@@ -30,14 +30,18 @@ final class StoreFullIT {
 
   @BeforeEach
   void start() throws IOException {
-    List<String> command = Distribution.server("-Xmx128m", "-XX:+ExitOnOutOfMemoryError");
+    launch("-Xmx128m");
+    client = new ServerClient(server.awaitReady());
+  }
+
+  private void launch(String heap) throws IOException {
+    List<String> command = Distribution.server(heap, "-XX:+ExitOnOutOfMemoryError");
     command.addAll(
         List.of(
             "--server.http-addr=127.0.0.1:0",
             "--server.grpc-addr=127.0.0.1:0",
             "--storage.data-dir=" + folder));
     server = ServerProcess.run(command, Map.of());
-    client = new ServerClient(server.awaitReady());
   }
 
   @AfterEach
@@ -109,5 +113,17 @@ final class StoreFullIT {
     assertAlarm();
     assertEquals(0, server.terminate());
     assertEquals("", server.err());
+    assertASmallerHeapIsRefused();
+  }
+
+  private void assertASmallerHeapIsRefused() throws Exception {
+    server.close();
+    launch("-Xmx48m");
+    assertEquals(1, server.exitCode(), server.err());
+    assertTrue(
+        server
+            .err()
+            .matches("kvstore: cannot start: out of memory .* KVSTORE_OPTS=-Xmx[0-9]{3}m.*\n"),
+        server.err());
   }
 }

@@ -5,6 +5,7 @@ import io.raftkv.domain.access.DirectoryEntry;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardEntry;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
 /** Builds a state from a snapshot, unseen until {@link StateMachine#install}. Not thread-safe. */
@@ -18,6 +19,7 @@ public final class StateLoader implements StateSink {
   final LeaseTable leases;
   final Territory territory;
   private long bytes;
+  private IntConsumer onKey = _ -> {};
 
   StateLoader(Supplier<Retention> retention, RequestLimits limits) {
     keySpace = new KeySpace(retention);
@@ -27,6 +29,11 @@ public final class StateLoader implements StateSink {
     requests = check.requests;
     leases = check.leases;
     territory = check.territory;
+  }
+
+  /** Sets who learns the bytes of each key with its value, before the key is added. */
+  public void onKey(IntConsumer listener) {
+    onKey = listener;
   }
 
   @Override
@@ -52,6 +59,7 @@ public final class StateLoader implements StateSink {
       long modRevision,
       long deadlineMillis,
       long lease) {
+    onKey.accept(key.size() + value.size());
     VersionedValue versioned =
         check.checked(key, value, version, createRevision, modRevision, deadlineMillis, lease);
     keySpace.add(key, versioned);

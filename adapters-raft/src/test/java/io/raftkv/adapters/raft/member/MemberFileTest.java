@@ -67,6 +67,10 @@ final class MemberFileTest {
     assertTrue(damage(whole.replaceAll("(?m)^node_id=.*", "")).contains("node_id is missing"));
     assertTrue(damage(whole.replaceAll("(?m)^peer.n2=.*", "peer.n2=?")).contains("peer.n2"));
     assertTrue(damage("format=\\u12").contains("Malformed"));
+    Files.write(file().path(), new byte[] {-1});
+    String binary =
+        String.valueOf(assertThrows(IOException.class, () -> file().read()).getMessage());
+    assertTrue(binary.endsWith("member.properties is damaged: it is not UTF-8 text"), binary);
   }
 
   @Test

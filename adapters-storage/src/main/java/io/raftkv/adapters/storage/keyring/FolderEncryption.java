@@ -113,7 +113,9 @@ public final class FolderEncryption {
       try {
         opened = Keyring.create(new KeyringFiles(files.keyring()), Objects.requireNonNull(masters));
       } catch (IOException e) {
-        return "encryption cannot be switched on: " + e.getMessage();
+        return "encryption cannot be switched on: "
+            + e.getMessage()
+            + "; repair that, or name another source in encryption.key";
       }
     } else {
       return null;

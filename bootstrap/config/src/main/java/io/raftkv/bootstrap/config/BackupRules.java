@@ -30,7 +30,9 @@ final class BackupRules {
           throw fault(
               configuration,
               BackupSettings.TO,
-              "it lies within the data folder " + data + ", and would be lost with it");
+              "it lies within the data folder "
+                  + data
+                  + ", and would be lost with it; choose a folder on another disk");
         }
       }
     }

@@ -123,7 +123,7 @@ record Credentials(
               + TlsFiles.AUTHORITIES
               + " vouches for it ("
               + e.getMessage()
-              + ")");
+              + "); add its authority there, and put intermediate certificates behind the node's own");
     }
   }
 
