@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -101,17 +102,14 @@ final class RaftKvStore implements LiveSource, CopyTarget {
         : ByteString.copyFromUtf8(json.path(textName).asText());
   }
 
-  /** Sends a request, and again after a pause if the rate limit has refused it. */
+  /** Sends a request. While the rate limit refuses it, tries again until the timeout. */
   Answer call(String method, String target, byte[] body) {
+    long deadline = System.nanoTime() + timeout().toNanos();
     Answer answer = server.call(method, target, body);
     while (answer.status() == TOO_MANY_REQUESTS
-        && answer.json().path("code").asText().equals("rate_limited")) {
-      try {
-        Thread.sleep(RATE_PAUSE);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new CliFault(CliFault.REFUSED, "interrupted");
-      }
+        && answer.json().path("code").asText().equals("rate_limited")
+        && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(RATE_PAUSE.toNanos());
       answer = server.call(method, target, body);
     }
     if (answer.status() == UNAVAILABLE || answer.status() == TOO_MANY_REQUESTS) {
