@@ -22,9 +22,18 @@
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-client</artifactId></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><optional>true</optional></dependency>
     <!--
-      The versions that this build manages do not reach a user's build, which would take those that Undertow names.
-      They do not work on the module path.
+      The versions that this build manages do not reach a user's build, which would take older ones.
+      Some of those do not work on the module path.
     -->
+    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-constraint</artifactId></dependency>
+    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-cpu</artifactId></dependency>
+    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-expression</artifactId></dependency>
+    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-function</artifactId></dependency>
+    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-net</artifactId></dependency>
+    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-os</artifactId></dependency>
+    <dependency><groupId>io.smallrye.common</groupId><artifactId>smallrye-common-ref</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcutil-jdk18on</artifactId></dependency>
     <dependency><groupId>org.jboss.logging</groupId><artifactId>jboss-logging</artifactId></dependency>
     <dependency><groupId>org.wildfly.common</groupId><artifactId>wildfly-common</artifactId></dependency>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>

@@ -19,14 +19,14 @@ import org.openqa.selenium.Keys;
 final class ConsoleEditorIT {
   @TempDir static Path folder;
   private static Browser browser;
-  private static ServerProcess server;
+  private static InProcessServer server;
   private static ServerClient client;
   private static ConsoleUser user;
 
   @BeforeAll
   static void start() throws IOException {
     browser = Browser.start();
-    server = ServerProcess.start(folder, ConsoleUser.FLAGS);
+    server = InProcessServer.start(folder, ConsoleUser.FLAGS);
     client = new ServerClient(server.awaitReady());
     user = new ConsoleUser(browser, server.awaitReady(), client);
   }

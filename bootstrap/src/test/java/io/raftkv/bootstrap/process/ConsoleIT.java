@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.bootstrap.cluster.MayRunAgain;
-import io.raftkv.bootstrap.process.LocalCluster.Node;
+import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,41 +25,37 @@ import org.openqa.selenium.Keys;
 @MayRunAgain
 final class ConsoleIT {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");
+  private static final List<InProcessServer> NODES = new ArrayList<>();
 
   @TempDir static Path folder;
-  private static LocalCluster cluster;
-  private static Node follower;
+  private static ServerClient follower;
   private static Browser browser;
   private static ConsoleUser user;
 
   @BeforeAll
   static void start() throws IOException {
     browser = Browser.start();
-    cluster = new LocalCluster(folder);
-    follower = startCluster();
-    user = new ConsoleUser(browser, follower.uri(), follower.client());
+    URI uri = startCluster();
+    follower = new ServerClient(uri);
+    user = new ConsoleUser(browser, uri, follower);
   }
 
-  /** Starts all nodes at once, and returns a follower. */
-  private static Node startCluster() throws IOException {
-    List<String> members = new ArrayList<>();
-    for (String name : NAMES) {
-      members.add(name + "=" + cluster.raftAddress(name));
-    }
-    List<ServerProcess> launched = new ArrayList<>();
-    for (String name : NAMES) {
+  /** Starts all nodes, and returns the address of a follower. */
+  private static URI startCluster() {
+    List<String> members =
+        NAMES.stream().map(name -> name + "=127.0.0.1:" + LoopbackPort.next()).toList();
+    for (String member : members) {
+      String[] nameAndAddress = member.split("=", 2);
       List<String> flags = new ArrayList<>(List.of(ConsoleUser.FLAGS));
+      flags.add("--raft.enabled");
+      flags.add("--raft.node-id=" + nameAndAddress[0]);
+      flags.add("--raft.raft-addr=" + nameAndAddress[1]);
       flags.add("--raft.initial-cluster=" + String.join(",", members));
-      launched.add(cluster.launch(name, flags.toArray(String[]::new)));
+      NODES.add(
+          InProcessServer.start(folder.resolve(nameAndAddress[0]), flags.toArray(String[]::new)));
     }
-    List<Node> followers = new ArrayList<>();
-    for (int i = 0; i < launched.size(); i++) {
-      Node node = cluster.await(NAMES.get(i), launched.get(i));
-      if (node.client().get("/health").text().contains("\"state\":\"follower\"")) {
-        followers.add(node);
-      }
-    }
-    return followers.getFirst();
+    NODES.forEach(InProcessServer::awaitReady);
+    return NODES.stream().filter(node -> !node.leads()).findFirst().orElseThrow().awaitReady();
   }
 
   @AfterAll
@@ -66,9 +63,10 @@ final class ConsoleIT {
     if (browser != null) {
       browser.close();
     }
-    if (cluster != null) {
-      cluster.close();
+    if (follower != null) {
+      follower.close();
     }
+    NODES.forEach(InProcessServer::close);
   }
 
   @BeforeEach
@@ -171,10 +169,10 @@ final class ConsoleIT {
   @Test
   void signingOutRevokesTheTokenAndAWrongPasswordIsReported() throws IOException {
     String[] session = user.session();
-    assertEquals(200, follower.client().call("GET", "/auth/me", "", session).status());
+    assertEquals(200, follower.call("GET", "/auth/me", "", session).status());
     browser.press("Sign out");
     browser.awaitText("Sign in to RaftKV");
-    assertEquals(401, follower.client().call("GET", "/auth/me", "", session).status());
+    assertEquals(401, follower.call("GET", "/auth/me", "", session).status());
     browser.assertAccessible();
     browser.fill("Username", "admin");
     browser.fill("Password", "guess");
@@ -369,7 +367,8 @@ final class ConsoleIT {
   @Test
   void aServerWithoutCredentialsNeedsNoSignIn() throws IOException {
     String fewRevisions = "--storage.history-revisions=5";
-    try (ServerProcess standalone = ServerProcess.start(folder.resolve("alone"), fewRevisions)) {
+    try (InProcessServer standalone =
+        InProcessServer.start(folder.resolve("alone"), fewRevisions)) {
       browser.open(standalone.awaitReady() + "/");
       browser.awaitText("This server stands alone, and serves.");
       browser.awaitText("No sign-in needed");
@@ -383,7 +382,8 @@ final class ConsoleIT {
     }
   }
 
-  private static void assertWatchReportsMissedChanges(ServerProcess standalone) throws IOException {
+  private static void assertWatchReportsMissedChanges(InProcessServer standalone)
+      throws IOException {
     browser.press("Watch");
     browser.awaitText("live");
     browser.setTabVisible(false);

@@ -72,6 +72,10 @@ public final class InProcessServer implements AutoCloseable {
     return node.httpUri();
   }
 
+  boolean leads() {
+    return node.id().equals(node.leaderId());
+  }
+
   String grpcAddress() {
     return node.grpcAddress().orElseThrow();
   }

@@ -50,7 +50,7 @@ final class KvCliBackupIT {
 
   @Test
   void aBackupHoldsTheWholeState() throws Exception {
-    try (ServerProcess server = ServerProcess.start(folder.resolve("data"))) {
+    try (InProcessServer server = InProcessServer.start(folder.resolve("data"))) {
       String address = server.awaitReady().getAuthority();
       assertEquals(0, cli(address, "put", "a", "one").code());
       assertEquals(0, cli(address, "put", "b", "two").code());

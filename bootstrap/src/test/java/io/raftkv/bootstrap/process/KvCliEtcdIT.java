@@ -64,7 +64,7 @@ final class KvCliEtcdIT {
     Programs.require("etcd", "etcd-server");
     String etcd = freeAddress();
     try (ServerProcess process = startEtcd(etcd);
-        ServerProcess server = ServerProcess.start(folder.resolve("data"))) {
+        InProcessServer server = InProcessServer.start(folder.resolve("data"))) {
       String address = server.awaitReady().getAuthority();
       while (!isOpen(URI.create(etcd))) {
         process.runFor(Duration.ofMillis(50));

@@ -10,8 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,12 +21,12 @@ final class KvCliIT {
   private static final String UNREACHABLE = "127.0.0.1:1";
 
   @TempDir Path folder;
-  private ServerProcess server;
+  private InProcessServer server;
   private String address;
 
   @BeforeEach
   void startServer() throws IOException {
-    server = ServerProcess.start(folder.resolve("data"));
+    server = InProcessServer.start(folder.resolve("data"));
     address = server.awaitReady().getAuthority();
   }
 
@@ -144,9 +142,7 @@ final class KvCliIT {
   }
 
   private Map<String, String> overGrpc() {
-    Matcher grpc = Pattern.compile("grpc=(127\\.0\\.0\\.1:\\d+)").matcher(server.out());
-    assertTrue(grpc.find(), server.out());
-    return Map.of("RAFTKV_SERVER", grpc.group(1), "RAFTKV_PROTOCOL", "grpc");
+    return Map.of("RAFTKV_SERVER", server.grpcAddress(), "RAFTKV_PROTOCOL", "grpc");
   }
 
   @Test

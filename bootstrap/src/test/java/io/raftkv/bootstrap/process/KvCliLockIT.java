@@ -17,12 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 @MayRunAgain
 final class KvCliLockIT {
   @TempDir Path folder;
-  private ServerProcess server;
+  private InProcessServer server;
   private String address;
 
   @BeforeEach
   void startServer() throws IOException {
-    server = ServerProcess.start(folder.resolve("data"));
+    server = InProcessServer.start(folder.resolve("data"));
     address = server.awaitReady().getAuthority();
   }
 
