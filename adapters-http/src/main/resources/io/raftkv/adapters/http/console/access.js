@@ -1,10 +1,12 @@
-// The page for users and API keys.
+// The page for users, named roles and API keys.
 
 import { json } from './api.js';
 import { attempt, confirm, copier, show, tell } from './dialogs.js';
-import { button, el, keyText, named, refill } from './dom.js';
+import { button, el, keyText, refill } from './dom.js';
 import { moment } from './format.js';
+import { roleChoice, rolesTable } from './roles.js';
 import { current, may } from './session.js';
+import { Table } from './table.js';
 
 const ROLES = [
   ['read', 'read: sees keys and the cluster'],
@@ -23,10 +25,13 @@ export function accessPage(main, _, signal) {
     main.append(el('div', { class: 'card padded' },
       el('p', {}, 'This server asks nobody for credentials: whoever reaches it may do everything.'),
       el('p', {}, 'Start it with ', el('code', {}, '--auth'), ' and ', el('code', {}, '--auth-jwt-secret'),
-        ', and this page is for users and API keys.')));
+        ', and this page is for users, named roles and API keys.')));
     return 'Access';
   }
-  const users = new Table('Users', 'Add a user', askNewUser, ['Name', 'Role', 'Keys it reaches', 'Changed'], userRow);
+  let namedRoles = [];
+  const users = new Table('Users', 'Add a user', () => askNewUser(namedRoles, load),
+    ['Name', 'Role', 'Keys it reaches', 'Changed'], (user) => userRow(user, namedRoles, load));
+  const rolesOfUsers = rolesTable();
   const keys = new Table('API keys', 'Make an API key', askNewKey, ['Name', 'Role', 'Keys it reaches', 'Last used', 'Ends'], keyRow);
   let names = new Map();
 
@@ -34,55 +39,26 @@ export function accessPage(main, _, signal) {
     if (may('admin')) {
       const all = await json('GET', 'auth/users', { signal });
       names = new Map(all.map((user) => [user.id, user.username]));
+      namedRoles = await json('GET', 'auth/roles', { signal });
       users.show(all, load);
+      const usersOf = (name) => all.filter((user) => user.named_roles?.includes(name)).map((user) => user.username);
+      rolesOfUsers.show(namedRoles.map((role) => ({ ...role, users: usersOf(role.name) })), load);
     }
     keys.show((await json('GET', 'auth/api-keys', { signal })).map((key) => ({ ...key, owner: names.get(key.user_id) })), load);
   }
 
-  main.append(...[may('admin') && users.node(load), keys.node(load)].filter(Boolean));
+  main.append(...(may('admin') ? [users, rolesOfUsers, keys] : [keys]).map((table) => table.node(load)));
   attempt(load);
   return 'Access';
 }
 
-/** A table with a button in its heading that adds an entry. */
-class Table {
-  #title;
-  #adding;
-  #columns;
-  #row;
-  #rows = el('tbody', {});
-
-  constructor(title, words, ask, columns, row) {
-    this.#title = title;
-    this.#adding = (load) => button(words, () => ask(load), { symbol: 'plus' });
-    this.#columns = columns;
-    this.#row = row;
-  }
-
-  node(load) {
-    const id = this.#title.toLowerCase().replace(' ', '-');
-    return el('section', { 'aria-labelledby': id },
-      el('div', { class: 'head' }, el('h2', { id }, this.#title), this.#adding(load)),
-      el('div', { class: 'card wide' }, el('table', {},
-        el('thead', {}, el('tr', {}, this.#columns.map((words) => el('th', { scope: 'col' }, words)),
-          el('th', { scope: 'col' }, el('span', { class: 'unseen-words' }, 'Actions')))),
-        this.#rows)));
-  }
-
-  show(all, load) {
-    refill(this.#rows, all.length === 0
-      ? el('tr', {}, el('td', { class: 'empty', colspan: this.#columns.length + 1 }, 'There are none.'))
-      : all.map((one) => named(this.#row(one, load), this.#columns)));
-  }
-}
-
-function userRow(user, load) {
+function userRow(user, namedRoles, load) {
   const path = `auth/users/${user.id}`;
   return el('tr', { class: user.disabled && 'off' },
     el('th', { scope: 'row' }, user.username, user.disabled && el('span', { class: 'badge warned' }, 'disabled')),
-    el('td', {}, roles(user)), el('td', { class: 'long' }, reach(user)), el('td', { class: 'whole' }, moment(user.updated_at)),
+    el('td', { class: 'roles' }, roles(user)), el('td', { class: 'long' }, reach(user)), el('td', {}, moment(user.updated_at)),
     el('td', { class: 'actions' },
-      button('Change…', () => askUser(user, load), { look: 'small' }),
+      button('Change…', () => askUser(user, namedRoles, load), { look: 'small', 'aria-label': `Change ${user.username}` }),
       button('Password…', () => askPassword(user), { look: 'small' }),
       button(user.disabled ? 'Enable' : 'Disable', () => attempt(async () => {
         await json('POST', `${path}/${user.disabled ? 'enable' : 'disable'}`);
@@ -115,7 +91,7 @@ function keyRow(key, load) {
 
 /** Returns the user's role and its named roles. During an update, an older node may not send the latter. */
 function roles({ role, named_roles: names = [] }) {
-  const own = role === 'none' && names.length > 0 ? [] : [role];
+  const own = role === 'none' && names.length > 0 ? [] : [el('span', {}, role)];
   return [...own, ...names.map((name) => el('span', { class: 'badge' }, name))];
 }
 
@@ -126,7 +102,7 @@ function reach({ role, scopes, root, named_roles: names = [] }) {
   if (role === 'none') {
     return names.length > 0 ? 'those of its named roles' : 'none';
   }
-  return [ownReach(role, scopes, root), names.length > 0 && ', and those of its named roles'].filter(Boolean).flat();
+  return [ownReach(role, scopes, root), names.length > 0 && ' and those of its named roles'].filter(Boolean).flat();
 }
 
 function ownReach(role, scopes, root) {
@@ -154,29 +130,34 @@ function scopesOf(text) {
   return text.split(/\r?\n/).filter((scope) => scope !== '');
 }
 
-function askNewUser(load) {
+function askNewUser(namedRoles, load) {
+  const choice = roleChoice(namedRoles, []);
   confirm({
     title: 'Add a user',
     fields: [
       { name: 'username', label: 'Username', required: true, autocapitalize: 'off' },
       { name: 'password', label: 'Password', type: 'password', autocomplete: 'new-password', required: true, hint: 'At least 8 characters.' },
       ...rights({ role: 'read', scopes: [] }, [...ROLES, NO_ROLE]),
+      choice.node,
     ],
     yes: 'Add',
     async act({ username, password, role, scopes }) {
-      await json('POST', 'auth/users', { body: { username, password, role, scopes: scopesOf(scopes) } });
+      const { id } = await json('POST', 'auth/users', { body: { username, password, role, scopes: scopesOf(scopes) } });
+      await attempt(() => choice.save(id)); // the user exists now, so the form cannot be sent again
       await load();
     },
   });
 }
 
-function askUser(user, load) {
+function askUser(user, namedRoles, load) {
+  const choice = roleChoice(namedRoles, user.named_roles ?? []);
   confirm({
     title: `What ${user.username} may do`,
-    fields: rights(user, [...ROLES, NO_ROLE]),
+    fields: [...rights(user, [...ROLES, NO_ROLE]), choice.node],
     yes: 'Save',
     async act({ role, scopes }) {
       const path = `auth/users/${user.id}`;
+      await choice.save(user.id);
       // A lower role comes before the scopes and a higher one after them, so that no right holds in between.
       const rank = (name) => ROLES.findIndex(([each]) => each === name);
       if (rank(role) < rank(user.role)) {

@@ -30,6 +30,13 @@ export async function attempt(step) {
   }
 }
 
+/** Works as attempt, and disables the pressed button meanwhile. */
+export async function busy(pressed, step) {
+  pressed.disabled = true;
+  await attempt(step);
+  pressed.disabled = false;
+}
+
 /**
  * Opens a dialog. The messages move into the dialog, because elements outside a modal dialog cannot
  * be used.
@@ -73,13 +80,15 @@ export function field({ name, label, type = 'text', choices = [], hint = null, v
  * Asks a question in a dialog, and passes the values of its fields to act. If act fails, the dialog
  * shows the fault and keeps the values. Resolves to whether act succeeded, even if the dialog was
  * closed in the meantime: closing does not cancel act.
+ *
+ * @param fields each the description of a field, or an element, or false
  */
 export function confirm({ title, text = null, fields = [], yes, danger = false, act = () => {} }) {
   return new Promise((answered) => {
     const fault = el('p', { class: 'fault', role: 'alert' });
     const go = el('button', { class: danger ? 'button danger' : 'button main' }, yes);
     const form = el('form', { submit },
-      text && el('p', {}, text), fields.map(field), fault,
+      text && el('p', {}, text), fields.map((each) => (!each || each instanceof Node ? each : field(each))), fault,
       el('div', { class: 'actions' }, button('Cancel', () => dialog.close()), go));
     const dialog = open(title, () => !go.disabled && answered(false), form);
 

@@ -1,7 +1,7 @@
 // The page with an overview of the cluster.
 
 import { ask, json } from './api.js';
-import { attempt, tell } from './dialogs.js';
+import { busy, tell } from './dialogs.js';
 import { button, el, refill } from './dom.js';
 import { bytes, count, many } from './format.js';
 import { gauges } from './gauges.js';
@@ -111,10 +111,4 @@ function copies() {
     save(name, await response.blob());
   }));
   return el('div', { class: 'actions' }, snapshot, backup);
-}
-
-async function busy(pressed, step) {
-  pressed.disabled = true;
-  await attempt(step);
-  pressed.disabled = false;
 }

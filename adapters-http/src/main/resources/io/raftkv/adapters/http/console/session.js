@@ -44,7 +44,7 @@ function allows(access, key) {
 }
 
 /** Compares keys as the store does, by their UTF-8. */
-function isBefore(one, other) {
+export function isBefore(one, other) {
   const [left, right] = [one, other].map((key) => new TextEncoder().encode(key));
   const at = left.findIndex((byte, index) => byte !== right[index]);
   return at < 0 ? left.length < right.length : left[at] < right[at];
