@@ -6,51 +6,81 @@ import { button, el, icon, keyText, linkTo, refill } from './dom.js';
 import { many, remaining } from './format.js';
 import { every } from './poll.js';
 import { may } from './session.js';
+import { PagedTable } from './table.js';
 
 const PAUSE_MILLIS = 2_000;
 
+/** The number of leases on a page. The keys of each take a request. */
+const PAGE = 20;
+const PAGE_PAUSE_MILLIS = 5_000;
+
+/** The number of a lease's keys in its row, and on its own page. */
+const KEYS_IN_ROW = 3;
+const KEYS_MAX = 1_000;
+
 /** Fills the page of all leases and returns its title. */
-export function leasesPage(main, _, signal) {
-  const rows = el('ul', { class: 'rows' });
-  const end = el('div', { class: 'end', role: 'status' });
+export function leasesPage(main, parameters, signal) {
+  const cursor = parameters.get('cursor') ?? '';
+  const table = new PagedTable(['Lease', 'Time left', 'Keys'], may('write'), async () => {
+    const page = await json('GET', 'leases', { query: { limit: PAGE, cursor }, signal });
+    const leases = (await Promise.all(page.leases.map(({ id }) => read(id, KEYS_IN_ROW, signal)))).filter(Boolean);
+    const isWhole = cursor === '' && !page.has_more;
+    return {
+      rows: leases.map((lease) => row(lease, () => table.refresh())),
+      summary: many(leases.length, 'lease') + (isWhole ? '' : ' on this page'),
+      first: cursor !== '' && linkTo('leases'),
+      next: page.has_more && linkTo('leases', { cursor: page.next_cursor }),
+    };
+  });
   refill(main,
     el('div', { class: 'head' }, el('h1', {}, 'Leases')),
     el('p', { class: 'quiet' }, 'A lease ends if nobody renews it in time, and its keys are deleted with it.'),
-    el('div', { class: 'card' }, rows, end));
-
-  async function more(cursor) {
-    refill(end, 'Reading…');
-    try {
-      const page = await json('GET', 'leases', { query: cursor === null ? {} : { cursor }, signal });
-      rows.append(...page.leases.map(row));
-      refill(end, page.has_more
-        ? button('Show more', () => more(page.next_cursor), { look: 'small' })
-        : many(rows.childElementCount, 'lease'));
-    } catch (fault) {
-      if (!isLeft(fault)) {
-        refill(end, `${fault.message} `, button('Try again', () => more(cursor), { look: 'small' }));
-      }
-    }
-  }
-
-  more(null);
+    table.node);
+  table.follow(PAGE_PAUSE_MILLIS, signal);
   return 'Leases';
 }
 
-function row({ id, ttl_seconds: seconds, remaining_seconds: left }) {
-  return el('li', {}, el('a', { href: linkTo('lease', { id }) }, icon('leases'), id,
-    el('small', {}, `${remaining(left * 1000)} of ${remaining(seconds * 1000)} left`)));
+/** Reads a lease with its first keys, or null if it has ended. */
+async function read(id, keys, signal) {
+  try {
+    return await json('GET', pathOf(id), { query: { keys }, signal });
+  } catch (fault) {
+    if (fault.status === 404) {
+      return null;
+    }
+    throw fault;
+  }
+}
+
+function pathOf(id) {
+  return `leases/${encodeURIComponent(id)}`;
+}
+
+/** Returns the link to a lease's page. */
+export function leaseLink(id) {
+  return el('a', { href: linkTo('lease', { id }) }, el('code', {}, id));
+}
+
+function row({ id, ttl_seconds: seconds, remaining_seconds: left, keys, has_more: hasMore }, revoked) {
+  return el('tr', {},
+    el('th', { scope: 'row' }, leaseLink(id)),
+    el('td', { class: 'whole' }, remaining(left * 1000), el('small', {}, ` of ${remaining(seconds * 1000)}`)),
+    el('td', { class: 'long rest' },
+      keys.map((key) => el('div', { class: 'line' }, el('a', { href: linkTo('key', { key }) }, keyText(key)))),
+      keys.length === 0 && el('span', { class: 'quiet' }, may('admin') ? 'none' : 'none that you may see'),
+      hasMore && el('div', { class: 'line' }, el('a', { href: linkTo('lease', { id }) }, 'More keys…'))),
+    may('write') && el('td', { class: 'actions' },
+      button('Revoke…', () => askRevoke(id, revoked), { look: 'small', 'aria-label': `Revoke ${id}` })));
 }
 
 /** Fills the page of one lease and returns its title. */
 export function leasePage(main, parameters, signal) {
   const id = parameters.get('id') ?? '';
-  const path = `leases/${encodeURIComponent(id)}`;
   const life = el('dd', {}, '–');
   const left = el('dd', {}, '–');
   const rows = el('ul', { class: 'rows' });
   const end = el('div', { class: 'end', role: 'status' }, 'Reading…');
-  const revoke = button('Revoke…', () => askRevoke(id, path), { look: 'danger' });
+  const revoke = button('Revoke…', () => askRevoke(id, () => location.assign(linkTo('leases'))), { look: 'danger' });
   refill(main,
     el('nav', { class: 'trail', 'aria-label': 'Leases' }, el('a', { href: linkTo('leases') }, 'All leases')),
     el('div', { class: 'head' }, el('h1', {}, `Lease ${id}`), may('write') && revoke),
@@ -63,15 +93,12 @@ export function leasePage(main, parameters, signal) {
   every(PAUSE_MILLIS, signal, async () => {
     let lease;
     try {
-      lease = await json('GET', path, { signal });
+      lease = await read(id, KEYS_MAX, signal) ?? { keys: [], ended: true };
     } catch (fault) {
-      if (fault.status !== 404) {
-        if (shown === null && !isLeft(fault)) {
-          refill(end, fault.message);
-        }
-        throw fault;
+      if (shown === null && !isLeft(fault)) {
+        refill(end, fault.message);
       }
-      lease = { ttl_seconds: 0, remaining_seconds: 0, keys: [], ended: true };
+      throw fault;
     }
     refill(life, lease.ended ? '–' : remaining(lease.ttl_seconds * 1000));
     refill(left, lease.ended ? 'ended' : remaining(lease.remaining_seconds * 1000));
@@ -91,16 +118,16 @@ function summary({ keys, has_more: hasMore }) {
   return hasMore ? `The first ${many(keys.length, 'key')}; there are more.` : many(keys.length, 'key');
 }
 
-function askRevoke(id, path) {
+function askRevoke(id, revoked) {
   confirm({
     title: 'Revoke this lease?',
-    text: `Lease ${id} ends, and all its keys are deleted, at once.`,
+    text: `Lease ${id} ends, and all its keys are deleted, at once. Its locks are released.`,
     yes: 'Revoke',
     danger: true,
     act: async () => {
-      const { deleted } = await json('DELETE', path);
+      const { deleted } = await json('DELETE', pathOf(id));
       tell(`Revoked. ${many(deleted, 'key')} deleted.`);
-      location.hash = linkTo('leases');
+      revoked();
     },
   });
 }

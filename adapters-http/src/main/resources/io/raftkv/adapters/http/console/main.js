@@ -8,6 +8,7 @@ import { button, el, icon, linkTo, refill } from './dom.js';
 import { keyPage } from './key.js';
 import { keysPage } from './keys.js';
 import { leasePage, leasesPage } from './leases.js';
+import { locksPage } from './locks.js';
 import { newKeyPage } from './new-key.js';
 import { overviewPage } from './overview.js';
 import { wait } from './poll.js';
@@ -26,13 +27,15 @@ const PAGES = {
   'new-key': { make: newKeyPage, under: 'keys' },
   leases: { make: leasesPage, under: 'leases' },
   lease: { make: leasePage, under: 'leases' },
+  locks: { make: locksPage, under: 'locks' },
   watch: { make: watchPage, under: 'watch' },
   access: { make: accessPage, under: 'access' },
   account: { make: accountPage, under: 'account' },
 };
 
 const MENU = [
-  ['overview', 'Overview'], ['keys', 'Keys'], ['leases', 'Leases'], ['watch', 'Watch'], ['access', 'Access'],
+  ['overview', 'Overview'], ['keys', 'Keys'], ['leases', 'Leases'], ['locks', 'Locks'],
+  ['watch', 'Watch'], ['access', 'Access'],
 ];
 const THEMES = ['light', 'dark'];
 const RETRY_MILLIS = 2_000;
