@@ -53,20 +53,23 @@ final class Browser implements AutoCloseable {
       return [...place.querySelectorAll('button, a, summary')]
           .filter((found) => found.checkVisibility())
           .find((found) => found.innerText.trim() === arguments[0]
+              || found.ariaLabel === arguments[0]
               || (found.matches('summary') && found.innerText.startsWith(`${arguments[0]} `)));
       """;
 
+  /** The script that finds a field by its label. Of fields with one hidden label, it takes the last. */
   private static final String FIND_FIELD =
       """
       const place = document.querySelector('dialog[open]') ?? document;
       const label = [...place.querySelectorAll('label')]
           .find((found) => found.checkVisibility() && found.innerText.trim() === arguments[0]);
-      return label?.control ?? place.querySelector(`[aria-label="${CSS.escape(arguments[0])}"]`);
+      return label?.control
+          ?? [...place.querySelectorAll(`[aria-label="${CSS.escape(arguments[0])}"]`)].at(-1);
       """;
 
   /**
    * The script that finds what a reader cannot see whole: parts beyond the window, buttons that
-   * another part cuts off, and text in columns of a few letters.
+   * another part cuts off or that leave their card, and text in columns of a few letters.
    */
   private static final String FIND_MISFITS =
       """
@@ -76,7 +79,8 @@ final class Browser implements AutoCloseable {
       const isCut = (node, box) => {
         for (let part = node.parentElement; part; part = part.parentElement) {
           const { left, right } = part.getBoundingClientRect();
-          if (getComputedStyle(part).overflowX !== 'visible' && beyond(box, left, right)) {
+          const holds = part.matches('.card') || getComputedStyle(part).overflowX !== 'visible';
+          if (holds && beyond(box, left, right)) {
             return true;
           }
         }
@@ -228,6 +232,26 @@ final class Browser implements AutoCloseable {
     WebElement field = awaitElement(FIND_FIELD, label);
     field.clear();
     field.sendKeys(text);
+  }
+
+  /** Ticks the box with this label, or removes its tick. */
+  void tick(String label) {
+    awaitElement(FIND_FIELD, label).click();
+  }
+
+  /** Chooses a file in the field with this label. */
+  void upload(String label, Path file) {
+    awaitElement(FIND_FIELD, label).sendKeys(file.toString());
+  }
+
+  /** Presses a button, and waits until the browser has saved the file under the page's name for it. */
+  Path download(String words, Path file) {
+    driver.executeCdpCommand(
+        "Browser.setDownloadBehavior",
+        Map.of("behavior", "allow", "downloadPath", String.valueOf(file.getParent())));
+    press(words);
+    until("get " + file, () -> file.toFile().length() > 0);
+    return file;
   }
 
   /** Chooses the field's first option that begins with these words. */

@@ -16,6 +16,16 @@ export function fromBase64(text) {
   return Uint8Array.from(atob(text), (character) => character.charCodeAt(0));
 }
 
+/** Encodes bytes as Base64. */
+export function toBase64(bytes) {
+  return btoa(asLatin1(bytes));
+}
+
+/** Returns a text with one character for each byte. Such texts are ordered as the store orders keys. */
+export function asLatin1(bytes) {
+  return Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
+}
+
 /** Encodes a text as UTF-8. */
 export function fromText(text) {
   return new TextEncoder().encode(text);

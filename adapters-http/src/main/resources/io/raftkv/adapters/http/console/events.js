@@ -1,6 +1,6 @@
 // Watches changes. EventSource cannot be used, because it cannot send credentials.
 
-import { ask, isLeft } from './api.js';
+import { ask, isLeft, sentence } from './api.js';
 import { seen, wait } from './poll.js';
 
 /** The longest silence of a working stream: the server sends a message every ten seconds. */
@@ -25,9 +25,6 @@ export async function follow(query, signal, hear) {
     try {
       const headers = last === null ? {} : { 'Last-Event-ID': last };
       await listen({ ...query, ...from }, headers, signal, (event) => {
-        if (event.name === 'error') {
-          throw Object.assign(new Error(event.data.error), { code: event.data.code, details: event.data });
-        }
         pause = PAUSE_MILLIS;
         last = event.id ?? last;
         hear(event.name === 'watch' ? { change: event.data } : { live: true });
@@ -50,17 +47,43 @@ export async function follow(query, signal, hear) {
   }
 }
 
-async function listen(query, headers, signal, tell) {
+/**
+ * Passes each key with the prefix to take, all as of one revision, as kvcli export reads them.
+ * Resolves to that revision, or to null if the keys are in several shards, which each have their own.
+ */
+export async function readAll(prefix, take) {
+  let last = null;
+  await listen({ prefix, send_initial_value: true }, {}, new AbortController().signal, (event, end) => {
+    if (last === null && event.name === 'watch') {
+      take(event.data);
+    } else if (last === null && event.name === 'progress') { // this event follows the last key
+      last = event;
+      end();
+    }
+  }, { evenHidden: true });
+  if (last === null) {
+    throw new Error('The connection broke before the last key was read. Try again.');
+  }
+  return last.id === String(last.data.revision) ? last.data.revision : null;
+}
+
+/** Passes each event of one connection to tell, with a function that ends the connection. */
+async function listen(query, headers, signal, tell, { evenHidden = false } = {}) {
   const silent = new AbortController();
   const ended = () => silent.abort();
-  const hidden = () => document.hidden && ended();
+  const hidden = () => document.hidden && !evenHidden && ended();
   signal.addEventListener('abort', ended);
   document.addEventListener('visibilitychange', hidden);
   let timer = setTimeout(ended, SILENCE_MILLIS_MAX);
   try {
     const response = await ask('GET', 'watch', { query, headers, signal: silent.signal, patient: true });
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-    const lines = new Lines(tell);
+    const lines = new Lines((event) => {
+      if (event.name === 'error') {
+        throw Object.assign(new Error(sentence(event.data.error)), { code: event.data.code, details: event.data });
+      }
+      tell(event, ended);
+    });
     for (let part = await reader.read(); !part.done; part = await reader.read()) {
       clearTimeout(timer);
       timer = setTimeout(ended, SILENCE_MILLIS_MAX);
@@ -91,7 +114,8 @@ class Lines {
   }
 
   add(text) {
-    const lines = (this.#rest + text).split('\n');
+    const lines = text.split('\n');
+    lines[0] = this.#rest + lines[0];
     this.#rest = lines.pop();
     for (const line of lines) {
       this.#line(line);

@@ -1,14 +1,16 @@
 // The page that finds keys: in folders, as one list, or by a search.
 
 import { isLeft } from './api.js';
-import { attempt, confirm, tell } from './dialogs.js';
+import { attempt, busy, confirm, tell } from './dialogs.js';
 import { button, el, icon, keyText, linkTo, refill } from './dom.js';
+import { exportFolder } from './export.js';
 import { count, many } from './format.js';
 import { Folders, Search } from './listing.js';
 import { may } from './session.js';
 import { countFolder, removeFolder } from './store.js';
 
 const TYPING_MILLIS = 200;
+const NAMES_ONLY = 'The search looks at names only, not at values.';
 
 /**
  * The number of rows to add at a time. The next rows are added when the user scrolls to the end.
@@ -27,10 +29,11 @@ export function keysPage(main, parameters, signal) {
   const flat = parameters.has('flat');
   const list = new List(signal);
   const search = el('input', {
-    type: 'search', value: parameters.get('search') ?? '', placeholder: 'Search', input: typed,
-    'aria-label': prefix === '' ? 'Search all keys' : `Search keys below ${prefix}`,
+    type: 'search', value: parameters.get('search') ?? '', placeholder: 'Search names, not values', input: typed,
+    'aria-label': prefix === '' ? 'Search the names of all keys' : `Search the names of keys below ${prefix}`,
     autocomplete: 'off', spellcheck: 'false',
   });
+  const exporting = button('Export', () => busy(exporting, () => exportFolder(prefix)));
   let timer = 0;
   signal.addEventListener('abort', () => clearTimeout(timer));
 
@@ -51,6 +54,8 @@ export function keysPage(main, parameters, signal) {
   refill(main,
     prefix !== '' && trail(parent(prefix)),
     el('div', { class: 'head' }, el('h1', {}, prefix === '' ? 'Keys' : keyText(lastStep(prefix))),
+      exporting,
+      may('write') && el('a', { class: 'button', href: linkTo('import', { prefix }) }, 'Import…'),
       prefix.endsWith('/') && may('write')
         && button('Delete folder…', () => attempt(() => askDelete(prefix, signal)), { look: 'danger' }),
       may('write') && el('a', { class: 'button main', href: linkTo('new-key', { prefix }) }, icon('plus'), 'New key')),
@@ -186,9 +191,9 @@ class List {
         this.#near.observe(this.#end);
       }
     } else if (shown > 0) {
-      refill(this.#end, many(shown, 'entry', 'entries'));
+      refill(this.#end, many(shown, 'entry', 'entries'), this.#text !== '' && `. ${NAMES_ONLY}`);
     } else if (this.#text !== '') {
-      refill(this.#end, 'No key that you may see holds ', el('q', {}, keyText(this.#text)), '.');
+      refill(this.#end, 'No key that you may see has ', el('q', {}, keyText(this.#text)), ` in its name. ${NAMES_ONLY}`);
     } else {
       refill(this.#end, 'There are no keys here that you may see.');
     }

@@ -5,6 +5,7 @@ import { accountPage } from './account.js';
 import { isLeft, whenever } from './api.js';
 import { news, tell } from './dialogs.js';
 import { button, el, icon, linkTo, refill } from './dom.js';
+import { importPage } from './import.js';
 import { keyPage } from './key.js';
 import { keysPage } from './keys.js';
 import { leasePage, leasesPage } from './leases.js';
@@ -25,6 +26,7 @@ const PAGES = {
   keys: { make: keysPage, under: 'keys' },
   key: { make: keyPage, under: 'keys' },
   'new-key': { make: newKeyPage, under: 'keys' },
+  import: { make: importPage, under: 'keys' },
   leases: { make: leasesPage, under: 'leases' },
   lease: { make: leasePage, under: 'leases' },
   locks: { make: locksPage, under: 'locks' },

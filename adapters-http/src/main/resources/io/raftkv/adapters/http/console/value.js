@@ -4,16 +4,11 @@ import { asJson, asText, equal, hexDump } from './bytes.js';
 import { copier } from './dialogs.js';
 import { button, el, refill } from './dom.js';
 import { bytes as size } from './format.js';
-import { save } from './save.js';
+import { fileName, save } from './save.js';
 
 /** The largest parts of text and of bytes to show at once. More would slow the browser down. */
 const SHOWN_MAX = 100_000;
 const DUMPED_MAX = 16_384;
-
-/** Returns a file name for a key. */
-function fileName(key) {
-  return key.replace(/[^\w.-]+/g, '_').slice(-80) || 'value';
-}
 
 /** The section with the value of a key. */
 export class ValueView {

@@ -1,0 +1,98 @@
+// Checks the records of a file against the server, and writes them in requests that it takes.
+
+import { ask, json } from './api.js';
+import { asLatin1, fromText, toBase64 } from './bytes.js';
+import { count } from './format.js';
+import { BadLine, bytesOf } from './records.js';
+import { mayWrite, reaches } from './session.js';
+
+const BATCH_KEYS = 500;
+const BATCH_BYTES = 256 * 1024;
+const FRAME_BYTES = '{"operations":[]}'.length;
+const PAGE = 10_000;
+
+/** The character that stands for bytes that are not UTF-8. */
+const REPLACEMENT = '\ufffd';
+
+/**
+ * Returns {records, requests}, or throws BadLine for the first record that the server would refuse.
+ * Each record learns whether its key exists: true, false, or null if the user cannot find out.
+ */
+export async function plan(records, prefix, signal) {
+  const limits = await json('GET', 'import', { signal });
+  records.forEach((record) => check(record, prefix, limits));
+  const isListable = ({ key, id }) => reaches(key) && !key.includes(REPLACEMENT) && id.length <= limits.max_key_size;
+  const existing = await existingKeys(records.filter(isListable), signal);
+  records.forEach((record) => (record.exists = isListable(record) ? existing.has(record.key) : null));
+  return { records, requests: requestsFor(records, limits) };
+}
+
+function check(record, prefix, limits) {
+  const { key, id, valueBytes } = record;
+  const valueBytesMax = Math.max(limits.max_request_size, limits.etcd_request_size - id.length);
+  if (!key.startsWith(prefix)) {
+    throw new BadLine(record, 'The key is outside of this folder. Import the file in a folder that has all its keys.');
+  }
+  if (!mayWrite(key)) {
+    throw new BadLine(record, 'You may not write this key.');
+  }
+  if (id.length > limits.import_key_size) {
+    throw new BadLine(record, `The key has ${count(id.length)} bytes, and the server takes ${count(limits.import_key_size)}. See performance.max_key_size.`);
+  }
+  if (valueBytes > valueBytesMax) {
+    throw new BadLine(record, `The value has ${count(valueBytes)} bytes, and the server takes ${count(valueBytesMax)}. See performance.max_request_size.`);
+  }
+}
+
+/** Returns the records' keys that exist. Each page of the list begins at the next key in question. */
+async function existingKeys(records, signal) {
+  const sorted = records.toSorted((one, other) => (one.id < other.id ? -1 : 1));
+  const existing = new Set();
+  for (let at = 0; at < sorted.length;) {
+    const page = await json('GET', 'keys', { query: { start: sorted[at].key, end: sorted.at(-1).key, limit: PAGE }, signal });
+    const listed = new Set(page.keys);
+    const last = asLatin1(fromText(page.keys.findLast((key) => !key.includes(REPLACEMENT)) ?? ''));
+    do {
+      if (listed.has(sorted[at].key)) {
+        existing.add(sorted[at].key);
+      }
+      at += 1;
+    } while (at < sorted.length && (!page.has_more || sorted[at].id <= last));
+  }
+  return existing;
+}
+
+/** Divides the records into batches, in their order. A record that fits no batch goes alone. */
+function requestsFor(records, limits) {
+  const room = Math.min(BATCH_BYTES, limits.max_request_size) - FRAME_BYTES;
+  const requests = [];
+  for (const record of records) {
+    const fits = record.valueBytes <= room && record.id.length <= limits.max_key_size;
+    const bytes = fits ? fromText(JSON.stringify(putOf(record.fields))).length + 1 : Infinity;
+    const last = requests.at(-1);
+    if (last !== undefined && last.bytes + bytes <= room && last.records.length < BATCH_KEYS) {
+      last.records.push(record);
+      last.bytes += bytes;
+    } else {
+      requests.push({ records: [record], bytes, isBatch: bytes <= room });
+    }
+  }
+  return requests;
+}
+
+function putOf(fields) {
+  return { op: 'put', ...fields, ttl: fields.ttl && `${fields.ttl}ms` };
+}
+
+/** Sends one of the requests, and returns the new version of each of its keys. */
+export async function send({ records, isBatch }) {
+  if (isBatch) {
+    const { results } = await json('POST', 'batch', { body: { operations: records.map(({ fields }) => putOf(fields)) } });
+    return results.map(({ version }) => version);
+  }
+  // As text, a zero byte would take six bytes, and the server has room only for Base64.
+  const [{ fields }] = records;
+  const put = putOf({ key_base64: toBase64(bytesOf(fields, 'key')), value_base64: toBase64(bytesOf(fields, 'value')), ttl: fields.ttl });
+  const response = await ask('POST', 'import', { body: JSON.stringify(put), patient: true });
+  return [Number(response.headers.get('X-Raft-Version'))];
+}
