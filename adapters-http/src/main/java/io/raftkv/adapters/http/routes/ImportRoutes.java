@@ -16,6 +16,7 @@ import io.raftkv.application.edge.Admission;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.edge.VisibleFigures;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
@@ -85,7 +86,15 @@ final class ImportRoutes {
                 body ->
                     call.await(
                         call.store().batch(List.of(change(call, body)), id),
-                        reply -> KeyRoutes.applied(call, reply, _ -> call.empty(204)))));
+                        reply -> KeyRoutes.applied(call, reply, outcome -> answer(call, outcome)))));
+  }
+
+  private static void answer(Call call, Outcome outcome) {
+    if (!(outcome instanceof Outcome.BatchApplied applied)) {
+      throw KeyRoutes.unexpected(outcome);
+    }
+    call.header(KeyRoutes.VERSION, String.valueOf(applied.versions().getFirst()));
+    call.empty(204);
   }
 
   private Command.Change change(Call call, JsonNode body) {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Routes of {@code /keys/{key}}, which serve most requests and must be fast. */
 final class KeyRoutes {
-  private static final HttpString VERSION = new HttpString("X-Raft-Version");
+  static final HttpString VERSION = new HttpString("X-Raft-Version");
   static final HttpString REVISION = new HttpString("X-Raft-Revision");
   private static final HttpString LEASE = new HttpString("X-Raft-Lease");
   private static final HttpString LEADER = new HttpString("X-Raft-Leader");
