@@ -57,7 +57,9 @@ final class Browser implements AutoCloseable {
               || (found.matches('summary') && found.innerText.startsWith(`${arguments[0]} `)));
       """;
 
-  /** The script that finds a field by its label. Of fields with one hidden label, it takes the last. */
+  /**
+   * The script that finds a field by its label. Of fields with one hidden label, it takes the last.
+   */
   private static final String FIND_FIELD =
       """
       const place = document.querySelector('dialog[open]') ?? document;
@@ -244,7 +246,9 @@ final class Browser implements AutoCloseable {
     awaitElement(FIND_FIELD, label).sendKeys(file.toString());
   }
 
-  /** Presses a button, and waits until the browser has saved the file under the page's name for it. */
+  /**
+   * Presses a button, and waits until the browser has saved the file under the page's name for it.
+   */
   Path download(String words, Path file) {
     driver.executeCdpCommand(
         "Browser.setDownloadBehavior",

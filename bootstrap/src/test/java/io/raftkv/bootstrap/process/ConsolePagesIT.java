@@ -238,7 +238,8 @@ final class ConsolePagesIT {
 
   @Test
   void anImportThatStopsNamesTheKeyAndCanContinue() throws IOException {
-    String scopes = "/auth/users/%s/scopes".formatted(addUser("bo", "'role':'write','scopes':['s/']"));
+    String scopes =
+        "/auth/users/%s/scopes".formatted(addUser("bo", "'role':'write','scopes':['s/']"));
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
       lines.add(line("s/a/" + i, ""));
@@ -281,7 +282,8 @@ final class ConsolePagesIT {
 
   /** Adds a user with the admin's password, and returns its id. */
   private static String addUser(String name, String rights) throws IOException {
-    String body = "{'username':'%s','password':'%s',%s}".formatted(name, ConsoleUser.PASSWORD, rights);
+    String body =
+        "{'username':'%s','password':'%s',%s}".formatted(name, ConsoleUser.PASSWORD, rights);
     return call("POST", "/auth/users", body).replaceFirst("(?s).*\"id\":\"([^\"]+)\".*", "$1");
   }
 

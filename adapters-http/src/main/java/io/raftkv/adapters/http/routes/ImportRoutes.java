@@ -86,7 +86,8 @@ final class ImportRoutes {
                 body ->
                     call.await(
                         call.store().batch(List.of(change(call, body)), id),
-                        reply -> KeyRoutes.applied(call, reply, outcome -> answer(call, outcome)))));
+                        reply ->
+                            KeyRoutes.applied(call, reply, outcome -> answer(call, outcome)))));
   }
 
   private static void answer(Call call, Outcome outcome) {
