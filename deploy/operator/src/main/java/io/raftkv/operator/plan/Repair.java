@@ -47,6 +47,10 @@ final class Repair {
           "Updating",
           "no node runs, so all start with the present settings of TLS and access control");
     }
+    if (!wanted.mode().equals(proven.mode()) && nodes.first(this::shutsOutProven) != null) {
+      return Step.saving(
+          ledger.withProven(null), "Updating", "the nodes have switched TLS all at once");
+    }
     List<Node> ended = nodes.where(node -> node.isIn(Node.Phase.ENDED));
     if (!ended.isEmpty()) {
       return Step.stopping(
@@ -70,6 +74,12 @@ final class Repair {
     return restart != null || departure == null
         ? restart
         : new Leaving(situation, serving, departure).step();
+  }
+
+  /** Only an earlier operator made pods to which a node with the proven spec cannot connect. */
+  private boolean shutsOutProven(Node node) {
+    Node.Pod pod = node.pod();
+    return pod != null && !Transport.of(pod.shape().mode()).connectsTo(Transport.of(proven.mode()));
   }
 
   private boolean isSurplus(Node node) {

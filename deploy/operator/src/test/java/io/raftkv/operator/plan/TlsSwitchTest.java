@@ -75,6 +75,17 @@ final class TlsSwitchTest {
     assertEquals("mine", world.situation().spec().tls().existingSecret());
   }
 
+  /** An earlier operator restarted all nodes at once, and was replaced before it noted that. */
+  @Test
+  void nodesThatHaveSwitchedAtOnceAreLeftAlone() {
+    World world = formed(OFF);
+    for (World.Server server : world.servers.values()) {
+      server.shape = new Shape(world.spec.version(), "https");
+    }
+    assertEquals(List.of(), started(world, ON, 99));
+    assertInstanceOf(Step.Rest.class, world.step().action());
+  }
+
   /** A resource is deleted, and created again with TLS and access control. */
   @Test
   void aClusterWithoutPodsNeverServesWithLessProtection() {
