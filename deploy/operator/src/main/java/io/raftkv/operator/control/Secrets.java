@@ -184,8 +184,9 @@ final class Secrets {
   StoreClient client(StoreClients clients, Ledger ledger, Collection<Pod> pods) {
     String authorities = authorities(specs(ledger), pods);
     String password =
-        specs(ledger)
-            .map(inUse -> entries(names.authSecret(inUse)).get(ADMIN_PASSWORD))
+        Stream.concat(
+                new Pods(names, spec).passwordSecrets(pods), specs(ledger).map(names::authSecret))
+            .map(name -> entries(name).get(ADMIN_PASSWORD))
             .filter(Objects::nonNull)
             .findFirst()
             .orElse("");

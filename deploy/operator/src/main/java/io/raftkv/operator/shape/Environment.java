@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The environment variables that configure the server and its tools. */
@@ -105,6 +106,15 @@ public final class Environment {
       variables.add(setting("backup.every", spec.backup().schedule()));
     }
     return variables;
+  }
+
+  /** Returns the name of the Secret from which these variables take the admin's password, if any. */
+  static Stream<String> passwordSecret(List<EnvVar> variables) {
+    return variables.stream()
+        .filter(variable -> variable.getName().equals(variable("auth.admin_password")))
+        .map(EnvVar::getValueFrom)
+        .filter(source -> source != null && source.getSecretKeyRef() != null)
+        .map(source -> source.getSecretKeyRef().getName());
   }
 
   private static String text(@Nullable Object value) {

@@ -84,6 +84,20 @@ public record Pods(Names names, ClusterSpec spec) {
         .map(volume -> volume.getSecret().getSecretName());
   }
 
+  /**
+   * Returns the names of the Secrets that may have the admin's password, the likeliest first. A
+   * spec without access control may no longer name the Secret of the pods that still have it.
+   */
+  public Stream<String> passwordSecrets(Collection<Pod> pods) {
+    Stream<String> ofPods =
+        pods.stream()
+            .filter(pod -> !spec.auth().enabled() && hasAuth(pod))
+            .flatMap(pod -> pod.getSpec().getContainers().stream())
+            .flatMap(container -> Environment.passwordSecret(container.getEnv()))
+            .sorted();
+    return Stream.concat(ofPods, Stream.of(names.authSecret(spec)));
+  }
+
   /** Returns whether clients shall use TLS: as the spec says, once all these pods allow that. */
   public boolean needTls(Collection<Pod> serving) {
     List<Transport> transports = serving.stream().map(Pods::transport).toList();

@@ -89,6 +89,15 @@ final class PodsTest {
   }
 
   @Test
+  void theOperatorLogsInWithThePodsPasswordUntilAccessControlIsOff() {
+    List<Pod> running = List.of(member(""), member("auth: {enabled: true, existingSecret: mine}"));
+    assertEquals(List.of("mine", "store-auth"), pods("").passwordSecrets(running).toList());
+    assertEquals(
+        List.of("new"),
+        pods("auth: {enabled: true, existingSecret: new}").passwordSecrets(running).toList());
+  }
+
+  @Test
   void textsOfTheSpecStayTexts() {
     Pod pod =
         founder(
