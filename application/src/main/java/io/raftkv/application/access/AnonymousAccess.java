@@ -12,6 +12,7 @@ import io.raftkv.application.port.AuthObserver;
 import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.ShardMap;
 import java.util.function.Supplier;
@@ -70,10 +71,12 @@ public record AnonymousAccess(
 
   @Override
   public Decision permit(Caller caller, Action action, String object) {
-    if (!(caller instanceof Caller.Unchecked)
-        || action == Action.OWN_ACCOUNT
-        || action == Action.MANAGE_ACCESS) {
+    if (!(caller instanceof Caller.Unchecked)) {
       return strict.permit(caller, action, object);
+    }
+    if (action == Action.OWN_ACCOUNT || action == Action.MANAGE_ACCESS) {
+      var _ = strict.permit(caller, action, object); // records the denial
+      return new Decision.Denied(Denial.NO_CREDENTIAL);
     }
     Decision decision = open.permit(caller, action, object);
     if (decision.equals(Decision.ALLOWED)) {

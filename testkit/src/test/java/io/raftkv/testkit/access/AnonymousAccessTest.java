@@ -2,6 +2,7 @@ package io.raftkv.testkit.access;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.access.AnonymousAccess;
 import io.raftkv.application.api.AccountReply;
@@ -67,6 +68,13 @@ final class AnonymousAccessTest {
     assertEquals("UNAUTHENTICATED", answer(Credentials.NONE, Action.MANAGE_ACCESS));
     assertEquals("UNAUTHENTICATED", answer(Credentials.NONE, Action.OWN_ACCOUNT));
     assertEquals(List.of("NONE SUCCESS", "NONE SUCCESS"), attempts);
+  }
+
+  @Test
+  void aRefusedAnonymousCallerLearnsThatCredentialsAreMissing() {
+    Admission answer = entrance.admit(Credentials.NONE, ORIGIN, Action.MANAGE_ACCESS, "test");
+    String message = assertInstanceOf(Admission.Refused.class, answer).why().message();
+    assertTrue(message.startsWith("no credential was sent"), message);
   }
 
   @Test

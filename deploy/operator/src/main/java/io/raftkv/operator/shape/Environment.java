@@ -108,7 +108,9 @@ public final class Environment {
     return variables;
   }
 
-  /** Returns the name of the Secret from which these variables take the admin's password, if any. */
+  /**
+   * Returns the name of the Secret from which these variables take the admin's password, if any.
+   */
   static Stream<String> passwordSecret(List<EnvVar> variables) {
     return variables.stream()
         .filter(variable -> variable.getName().equals(variable("auth.admin_password")))
