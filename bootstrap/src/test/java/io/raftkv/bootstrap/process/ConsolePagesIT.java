@@ -219,6 +219,8 @@ final class ConsolePagesIT {
             "key in/a. Line 1 has the same key.",
             line(MARKUP, ""),
             "key " + MARKUP + ". The key is outside of this folder.",
+            line("in/" + "k".repeat(2 * VALUE_BYTES_MAX), ""),
+            "The key has 2,097,155 bytes",
             line("in/b", "x".repeat(2 * VALUE_BYTES_MAX)),
             "key in/b. The value has 2,097,152 bytes");
     for (var fault : faults.entrySet()) {

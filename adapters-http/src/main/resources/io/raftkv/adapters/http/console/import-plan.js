@@ -29,15 +29,16 @@ export async function plan(records, prefix, signal) {
 
 function check(record, prefix, limits) {
   const { key, id, valueBytes } = record;
-  const valueBytesMax = Math.max(limits.max_request_size, limits.etcd_request_size - id.length);
+  const keyBytesMax = Math.max(limits.max_key_size, limits.etcd_request_size);
+  const valueBytesMax = Math.max(id.length > limits.max_key_size ? 0 : limits.max_request_size, limits.etcd_request_size - id.length);
   if (!key.startsWith(prefix)) {
     throw new BadLine(record, 'The key is outside of this folder. Import the file in a folder that has all its keys.');
   }
   if (!mayWrite(key)) {
     throw new BadLine(record, 'You may not write this key.');
   }
-  if (id.length > limits.import_key_size) {
-    throw new BadLine(record, `The key has ${count(id.length)} bytes, and the server takes ${count(limits.import_key_size)}. See performance.max_key_size.`);
+  if (id.length > keyBytesMax) {
+    throw new BadLine(record, `The key has ${count(id.length)} bytes, and the server takes ${count(keyBytesMax)}. See performance.max_key_size.`);
   }
   if (valueBytes > valueBytesMax) {
     throw new BadLine(record, `The value has ${count(valueBytes)} bytes, and the server takes ${count(valueBytesMax)}. See performance.max_request_size.`);
