@@ -107,6 +107,24 @@ final class DistIT {
   }
 
   @Test
+  void kvcliRunsIfItCannotSaveTheEnvironment() throws Exception {
+    // The limit stands for a full disk. Like older versions, this bash needs a temporary file.
+    String noFile = "trap '' XFSZ; ulimit -f 0; BASH_COMPAT=44";
+    String noBase64 = "base64() { return 127; }";
+    for (String lack : List.of(noFile, noBase64)) {
+      String script = "set -o pipefail; (" + lack + "; . \"$0\" --version) 2>&1 | cat";
+      String kvcli = Distribution.FOLDER.resolve("bin/kvcli").toString();
+      try (ServerProcess process =
+          ServerProcess.run(
+              List.of("bash", "--posix", "-c", script, kvcli),
+              Map.of("JAVA_HOME", ServerProcess.javaHome().toString()))) {
+        assertEquals(0, process.exitCode(), lack + ": " + process.out());
+        assertTrue(process.out().startsWith("kvcli 1"), process.out());
+      }
+    }
+  }
+
+  @Test
   @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux has /dev/full")
   void lostOutputIsAnError() throws Exception {
     String kvcli = Distribution.FOLDER.resolve("bin/kvcli").toString();
