@@ -32,7 +32,13 @@ final class StoreImport implements StoreCopy.Preparation {
   public long check(StepProgress progress) {
     keys = new ImportCheck(to, ignoresQuota).run(each -> read(each, progress), prefix, deletes);
     if (deletes) { // the caller may be allowed to read keys that it may not write
-      var _ = new ImportCheck(to, true).run(this::forEachDeletion, prefix, false);
+      long deletions = new ImportCheck(to, true).run(this::forEachDeletion, prefix, false);
+      if (keys == 0 && deletions > 0) {
+        throw new CliFault(
+            CliFault.REFUSED,
+            "%s has no keys%s, so --delete would delete all %d of RaftKV; check the source, or delete them with kvcli delete --prefix; nothing was written"
+                .formatted(from.name(), prefix.isEmpty() ? "" : " with this prefix", deletions));
+      }
     }
     return revision;
   }

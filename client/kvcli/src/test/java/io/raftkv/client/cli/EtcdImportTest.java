@@ -170,6 +170,19 @@ final class EtcdImportTest {
   }
 
   @Test
+  void anEmptySourceDeletesNothing() throws IOException {
+    try (FakeEtcd etcd = new FakeEtcd();
+        CannedServer server = CannedServer.http("127.0.0.1", STORED)) {
+      Ended ended = cli(server, "import", "--from-etcd", etcd.url(), "--delete", "--no-follow");
+      assertEquals(List.of(), server.writes());
+      assertEquals(1, ended.code());
+      assertTrue(ended.err().contains("etcd has no keys, so --delete would"), ended.err());
+      assertEquals(
+          ended, cli(server, "import", "--from-etcd", etcd.url(), "--delete", "--dry-run"));
+    }
+  }
+
+  @Test
   void aValueThatIsTooLargeIsRefusedBeforeRevisionsLeap() throws IOException {
     try (FakeEtcd etcd = new FakeEtcd().with("a", "1", 60).with("z", "x".repeat(101), 0);
         CannedServer server = CannedServer.http("127.0.0.1", "{\"max_request_size\":100}")) {
