@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import io.raftkv.application.port.GrowthObserver;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
+import java.lang.management.ManagementFactory;
 import java.lang.ref.SoftReference;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
@@ -26,6 +27,7 @@ final class HeapGuard implements GrowthObserver {
   private final Path logFolder;
   private volatile Node.@Nullable StartListener listener;
   private @Nullable SoftReference<byte[][]> reserve; // guarded by this
+  private boolean isReliable = true; // guarded by this
   private long keys; // guarded by this
   private long keyBytes; // guarded by this
 
@@ -70,9 +72,14 @@ final class HeapGuard implements GrowthObserver {
     }
   }
 
+  /** Concurrent collectors also clear soft references when they fall behind the garbage. */
+  static boolean clearsOnlyIfFull(String collector) {
+    return !collector.startsWith("ZGC") && !collector.startsWith("Shenandoah");
+  }
+
   private synchronized void check() {
     Node.StartListener told = listener;
-    if (told == null || (reserve != null && reserve.get() != null)) {
+    if (told == null || !isReliable || (reserve != null && reserve.get() != null)) {
       return;
     }
     long heap = runtime.maxMemory();
@@ -80,7 +87,11 @@ final class HeapGuard implements GrowthObserver {
       reserve = null; // most starts never need one
     } else if (reserve == null) {
       long bytes = Math.min(heap / RESERVE_SHARE, RESERVE_BYTES_MAX);
-      reserve = new SoftReference<>(new byte[(int) (bytes / PART_BYTES)][PART_BYTES]);
+      String collector = ManagementFactory.getGarbageCollectorMXBeans().getFirst().getName();
+      isReliable = clearsOnlyIfFull(collector);
+      if (isReliable) {
+        reserve = new SoftReference<>(new byte[(int) (bytes / PART_BYTES)][PART_BYTES]);
+      }
     } else {
       long needed = HeapNeed.bytes(dataFolder, logFolder, keys, keyBytes, heap);
       told.refused(StartFault.heapTooSmall("Java heap space", dataFolder, needed));
