@@ -37,9 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @BesideOthers
 final class BackupIT {
-  private static final String PUBLIC =
-      "age1s7n9685dwqnc39e2u9r807rw0tvern8sanxmpxd8njtwvzxag3jsvza7cy";
-  private static final String SECRET =
+  static final String PUBLIC = "age1s7n9685dwqnc39e2u9r807rw0tvern8sanxmpxd8njtwvzxag3jsvza7cy";
+  static final String SECRET =
       "AGE-SECRET-KEY-1L60JCA6AT24A8Q4PUQCV49NTTPDJ9TE7YCUDKEK3AAMN9MV4HYSQJ68T09";
   private static final String PLACE = "s3://backups/prod";
   private static final Map<String, String> CREDENTIALS =

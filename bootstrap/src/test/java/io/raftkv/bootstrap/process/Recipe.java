@@ -27,6 +27,8 @@ record Recipe(String command, @Nullable String shown) {
   /** The parts of an output that differ from run to run. */
   private static final String VARYING =
       "(?<gap>…|\\.\\.\\.)|(?<id>\\b[0-9a-f]{16}\\b|(?<=token\":)\\d+|\\b[0-9a-f-]{36}\\b)|(?<space>\\s+)"
+          + "|(?<state>follower|candidate)(?=\",\"leader\":\"\")"
+          + "|(?<hex>\\b(?=[a-f]*\\d)(?=\\d*[a-f])(?:[0-9a-f]{4}){1,8}\\b)|\\d[\\d-]{7,9}T[\\d:.]+Z"
           + "|(?<=(?:revision|token|index|id|seconds|ttl|remaining|expires in|expires_at)[\": ]{1,3})"
           + "\\d[\\w.:-]*";
 
@@ -47,6 +49,30 @@ record Recipe(String command, @Nullable String shown) {
     return recipes;
   }
 
+  /** A line of {@code recipes-not-run.txt}: so many recipes of the page contain the text. */
+  record NotRun(String page, int count, String text) {
+    static List<NotRun> all() throws IOException {
+      return Files.readAllLines(Path.of("src/test/resources/recipes-not-run.txt")).stream()
+          .filter(line -> !line.startsWith("#"))
+          .map(line -> line.split(" *\\| *", 4))
+          .map(columns -> new NotRun(columns[0], Integer.parseInt(columns[1]), columns[2]))
+          .toList();
+    }
+
+    boolean names(Recipe recipe) {
+      return recipe.command().contains(text);
+    }
+  }
+
+  /** Returns the recipes of a page that a test must run. */
+  static List<Recipe> toRun(String page) throws IOException {
+    List<Recipe> recipes = of(page);
+    NotRun.all().stream()
+        .filter(line -> line.page().equals(page))
+        .forEach(line -> recipes.removeIf(line::names));
+    return recipes;
+  }
+
   /**
    * Compares an output with the manual's, apart from spaces, revisions, times and ids.
    *
@@ -54,7 +80,8 @@ record Recipe(String command, @Nullable String shown) {
    * @return the real id or token for each one of the manual; null if the outputs differ
    */
   static @Nullable Map<String, String> match(String shown, String printed, boolean anyNumbers) {
-    Matcher varying = Pattern.compile(VARYING + (anyNumbers ? "|\\d[\\d.]*" : "")).matcher(shown);
+    Matcher varying =
+        Pattern.compile(VARYING + (anyNumbers ? "|\\d[\\d.]*(?:m?s\\b)?" : "")).matcher(shown);
     StringBuilder pattern = new StringBuilder("(?s)\\s*");
     List<String> ids = new ArrayList<>();
     int end = 0;
@@ -63,6 +90,10 @@ record Recipe(String command, @Nullable String shown) {
       if (varying.group("id") != null) {
         ids.add(varying.group());
         pattern.append("([0-9a-f-]+)");
+      } else if (varying.group("state") != null) {
+        pattern.append("(?:follower|candidate)"); // a node without a leader alternates
+      } else if (varying.group("hex") != null) {
+        pattern.append("[0-9a-f]+");
       } else if (varying.group("gap") != null) {
         pattern.append(".*");
       } else {

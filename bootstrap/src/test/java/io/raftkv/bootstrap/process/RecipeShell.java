@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -28,13 +29,17 @@ final class RecipeShell implements AutoCloseable {
 
   /** Addresses and folders of the manual, which a test must replace with its own. */
   private static final Pattern FOREIGN =
-      Pattern.compile("localhost|\\.example|127\\.0\\.0\\.1:\\d{4}\\b|[ =]/(etc|var|opt|usr)/");
+      Pattern.compile(
+          "localhost|\\.example|=:\\d|(127\\.0\\.0\\.1|db\\d):\\d{4}\\b|s3://|\\b(sudo|ssh) |[ =:]/(etc|var|opt|usr)/");
+
+  /** The outputs that come with an exit code other than 0. */
+  private static final Pattern FAILURE = Pattern.compile("^(Error|kvstore):|\ndamaged:");
 
   /** The start of each script. Variables last from one script to the next. */
   private static final String PROLOGUE =
       """
       exec 2>&1; cd "$FOLDER"; set -a; . ./variables
-      curl() { command curl -q -sS --noproxy '*' ${RAFTKV_API_KEY:+-H "X-API-Key: $RAFTKV_API_KEY"} "$@"; }
+      curl() { command curl -q -sS --noproxy '*' $CURL_FLAGS ${RAFTKV_API_KEY:+-H "X-API-Key: $RAFTKV_API_KEY"} "$@"; }
       """;
 
   private final Deque<Recipe> left;
@@ -43,7 +48,7 @@ final class RecipeShell implements AutoCloseable {
   private final List<ServerProcess> started = new ArrayList<>();
 
   RecipeShell(String page, Path folder, String server, String apiKey) throws IOException {
-    this.left = new ArrayDeque<>(Recipe.of(page));
+    this.left = new ArrayDeque<>(Recipe.toRun(page));
     this.folder = folder;
     Files.writeString(
         folder.resolve("variables"),
@@ -59,13 +64,18 @@ final class RecipeShell implements AutoCloseable {
   }
 
   private String replaced(String text) {
-    String any = replacements.keySet().stream().map(Pattern::quote).collect(joining("|"));
+    String any =
+        replacements.keySet().stream()
+            .sorted(Comparator.comparingInt(String::length).reversed())
+            .map(Pattern::quote)
+            .collect(joining("|"));
     return Pattern.compile("(?<!\\w)(" + any + ")(?!\\w)")
         .matcher(text)
         .replaceAll(found -> Matcher.quoteReplacement(replacements.get(found.group())));
   }
 
-  private ServerProcess launch(String script) throws IOException {
+  /** Starts commands of the test. Closing the shell ends them. */
+  ServerProcess launch(String script) throws IOException {
     String own = replaced(script);
     assertFalse(FOREIGN.matcher(own).find(), "the test must replace an address or path in " + own);
     ServerProcess process =
@@ -75,7 +85,7 @@ final class RecipeShell implements AutoCloseable {
   }
 
   private ServerProcess launchAndKeepVariables(String script) throws IOException {
-    return launch("trap 'export -p >variables' EXIT\n" + script);
+    return launch("trap 'export -p >variables.new; mv variables.new variables' EXIT\n" + script);
   }
 
   /** Runs commands of the test, which must succeed, and returns their output. */
@@ -99,14 +109,17 @@ final class RecipeShell implements AutoCloseable {
     }
   }
 
-  /** Runs the next recipe and checks its output and exit code. {@code cat FILE} writes the file. */
+  /**
+   * Runs the next recipe and checks its output and exit code. {@code cat FILE} writes a missing
+   * file.
+   */
   void runNext(boolean anyNumbers) throws IOException, InterruptedException {
     Recipe recipe = left.removeFirst();
     String shown = recipe.shown();
     if (shown == null) {
       var _ = prepare(recipe.command());
-    } else if (recipe.command().matches("cat \\S+")) {
-      Files.writeString(folder.resolve(recipe.command().substring("cat ".length())), shown);
+    } else if (recipe.command().matches("cat \\S+") && !Files.exists(fileOf(recipe))) {
+      Files.writeString(fileOf(recipe), shown);
     } else {
       ServerProcess process = launchAndKeepVariables(recipe.command());
       int code = process.exitCode();
@@ -114,15 +127,31 @@ final class RecipeShell implements AutoCloseable {
       Map<String, String> ids = Recipe.match(replaced(shown), process.out(), anyNumbers);
       assertNotNull(ids, report);
       replacements.putAll(ids);
-      boolean fails = shown.startsWith("Error:") && !recipe.command().endsWith("echo $?");
+      boolean fails = FAILURE.matcher(shown).find() && !recipe.command().endsWith("echo $?");
       assertEquals(fails, code != 0, "the exit code is " + code + ": " + report);
     }
   }
 
-  /** Runs the recipes before the one that contains this text, and leaves out that one. */
-  void leaveOut(String text) throws IOException, InterruptedException {
+  private Path fileOf(Recipe cat) {
+    return folder.resolve(cat.command().substring("cat ".length()));
+  }
+
+  /** Runs the recipes before the one that contains this text, and returns that one's command. */
+  String take(String text) throws IOException, InterruptedException {
     runUntil(text);
-    left.removeFirst();
+    return left.removeFirst().command();
+  }
+
+  /** Runs the recipes before the block that contains this text, and splits it into its commands. */
+  void split(String text) throws IOException, InterruptedException {
+    for (String command : List.of(take(text).split("(?<!\\\\)\n")).reversed()) {
+      left.addFirst(new Recipe(command, null));
+    }
+  }
+
+  /** Repeats commands of the test until they succeed. */
+  void await(String script) throws IOException, InterruptedException {
+    prepare("until %s; do ((SECONDS < 60)); sleep 0.1; done".formatted(script));
   }
 
   /** A recipe that runs until it is stopped. */

@@ -14,9 +14,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,10 +34,9 @@ final class RecipesIT {
   private static final String KEY = "the-key-of-the-first-admin";
   private static final String KEYS = "localhost:8080/keys/";
 
-  /** The pages that run here, and the one that {@code .ci/walk} runs. */
+  /** The pages that run here. */
   private static final Set<String> RUN =
       Set.of(
-          "getting-started.md",
           "http-api.md",
           "kvcli.md",
           "locks.md",
@@ -80,23 +78,21 @@ final class RecipesIT {
 
   @Test
   void eachOtherRecipeIsListedWithWhatItNeeds() throws IOException {
-    Map<String, Integer> listed = new TreeMap<>();
-    for (String line : Files.readAllLines(Path.of("src/test/resources/recipes-not-run.txt"))) {
-      String[] columns = line.split(" +", 3);
-      if (!line.startsWith("#")) {
-        listed.put(columns[0], Integer.valueOf(columns[1]));
-      }
+    for (Recipe.NotRun line : Recipe.NotRun.all()) {
+      assertEquals(
+          line.count(), Recipe.of(line.page()).stream().filter(line::names).count(), line + "");
     }
-    Map<String, Integer> found = new TreeMap<>();
     try (Stream<Path> files = Files.list(Recipe.MANUAL)) {
       for (String page : files.map(file -> file.getFileName().toString()).toList()) {
-        if (page.endsWith(".md") && !RUN.contains(page) && !Recipe.of(page).isEmpty()) {
-          found.put(page, Recipe.of(page).size());
+        // .ci/walk runs the first page; the commands of the second build and test the project.
+        if (page.endsWith(".md")
+            && !Set.of("getting-started.md", "hacking.md").contains(page)
+            && !RUN.contains(page)
+            && !RecipeSite.PAGES.contains(page)) {
+          assertEquals(List.of(), Recipe.toRun(page), "run it, or list it in recipes-not-run.txt");
         }
       }
     }
-    found.remove("hacking.md"); // its commands build and test the project
-    assertEquals(listed, found, "run a new recipe here, or count it in recipes-not-run.txt");
   }
 
   @Test
@@ -128,7 +124,6 @@ final class RecipesIT {
       page.replace("Last-Event-ID: 2", "Last-Event-ID: " + revision(page));
       page.start("send_initial_value").awaitShown();
       page.start("Last-Event-ID").awaitShown();
-      page.leaveOut("grpcurl");
       page.runRest();
     }
   }
@@ -163,6 +158,8 @@ final class RecipesIT {
       page.prepare(
           "curl -f -X DELETE 'localhost:8080/keys?prefix=&all=true'; echo {bad >bad.jsonl");
       page.prepare(put("app/a", "one") + put("app/b", "two"));
+      page.runUntil("kvcli import all.jsonl");
+      page.prepare("printf '{\"key\":\"logo\",\"value\":\"%02000000d\"}' 0 >all.jsonl");
       page.runUntil("kvcli health");
       page.replace("127.0.0.1:18080", address);
       page.runUntil("cluster nodes");
@@ -265,9 +262,6 @@ final class RecipesIT {
       page.replace("add ann", "add ann" + typed);
       page.replace("apikey list", "apikey list | tee keys");
       page.replace("revoke ID", "revoke $(grep ' ci$' keys | head -1 | cut -d' ' -f1)");
-      page.leaveOut("etcdctl");
-      page.leaveOut("make certs");
-      page.leaveOut("openssl req");
       page.runRest();
     }
   }
