@@ -46,7 +46,8 @@ config:
 extraEnv: []
 
 # For backups in S3 (backup.to above): the name of your secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Leave
-# it empty if the pods have a role that may write to the bucket.
+# it empty if the pods have a role that may write to the bucket. AWS KMS uses these credentials, too. To leave KMS to
+# the pods' role, name the entries RAFTKV_BACKUP__S3_ACCESS_KEY_ID and RAFTKV_BACKUP__S3_SECRET_ACCESS_KEY instead.
 backup:
   existingSecret: ""
 
@@ -91,6 +92,7 @@ tolerations: []
 priorityClassName: ""
 # The name of your service account, for example one with an AWS role for backups. If empty, the namespace's default.
 serviceAccountName: ""
+# With vault.hashicorp.com/agent-inject, Vault Agent gets a token of the service account: see docs/encryption.md.
 podAnnotations: {}
 
 # Lets only the nodes connect to the Raft ports.

@@ -110,3 +110,6 @@
 #  recipients: ""                  # public age keys that encrypt the backups
 #  s3_endpoint: ""                 # the URL of S3-compatible storage that is not Amazon's
 #  s3_region: ""
+#  s3_access_key_id: ""            # credentials that only backups use; if empty, those of the AWS tools
+#  s3_secret_access_key: ""
+#  s3_session_token: ""

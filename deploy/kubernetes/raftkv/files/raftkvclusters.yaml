@@ -337,7 +337,10 @@ spec:
                       maxLength: 32
                       pattern: '^([0-9]+(ms|s|m|h))+$'
                     existingSecret:
-                      description: Your Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
+                      description: >-
+                        Your Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, which AWS KMS uses, too. To leave
+                        KMS to the pods' role, name the entries RAFTKV_BACKUP__S3_ACCESS_KEY_ID and
+                        RAFTKV_BACKUP__S3_SECRET_ACCESS_KEY instead.
                       type: string
                       default: ''
                       maxLength: 253
@@ -381,8 +384,8 @@ spec:
                       maxLength: 200
                     existingSecret:
                       description: >-
-                        Your Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or with the secret key of age as
-                        identity, or with both.
+                        Your Secret with credentials for S3, named as those in backup.existingSecret, or with the secret
+                        key of age as identity, or with both.
                       type: string
                       default: ''
                       maxLength: 253

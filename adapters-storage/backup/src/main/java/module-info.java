@@ -5,10 +5,12 @@ module io.raftkv.adapters.backup {
   requires com.exceptionfactory.jagged.framework;
   requires com.exceptionfactory.jagged.x25519;
   requires transitive io.raftkv.application;
+  requires software.amazon.awssdk.auth;
   requires software.amazon.awssdk.awscore;
   requires software.amazon.awssdk.core;
   requires software.amazon.awssdk.http;
   requires software.amazon.awssdk.http.urlconnection;
+  requires software.amazon.awssdk.identity.spi;
   requires software.amazon.awssdk.regions;
   requires software.amazon.awssdk.services.s3;
   requires static transitive org.jspecify;

@@ -43,6 +43,11 @@ final class BackupIT {
   private static final String PLACE = "s3://backups/prod";
   private static final Map<String, String> CREDENTIALS =
       Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret");
+  private static final Map<String, String> OWN_CREDENTIALS =
+      Map.of(
+          "RAFTKV_BACKUP__S3_ACCESS_KEY_ID", "id",
+          "RAFTKV_BACKUP__S3_SECRET_ACCESS_KEY", "secret",
+          "AWS_EC2_METADATA_DISABLED", "true");
   private static final Pattern NAME =
       Pattern.compile("raftkv-([0-9a-f]{8})-[0-9TZ]+-r([0-9]+)-[0-9a-f]{4}\\.rkv\\.age");
   private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -123,7 +128,7 @@ final class BackupIT {
             "--from=" + PLACE,
             "--s3-endpoint=" + endpoint(),
             "--identity=" + Files.writeString(folder.resolve("key.txt"), SECRET)));
-    try (ServerProcess tool = ServerProcess.run(command, CREDENTIALS)) {
+    try (ServerProcess tool = ServerProcess.run(command, OWN_CREDENTIALS)) {
       assertEquals(0, tool.exitCode(), tool::err);
       return tool.out();
     }
@@ -174,7 +179,7 @@ final class BackupIT {
     assertTrue(drilled.contains(" is good\n"), drilled);
     assertTrue(
         drilled.contains(", state hash " + content.hash() + ", as the backup says"), drilled);
-    try (LocalCluster cluster = new LocalCluster(folder.resolve("new"), CREDENTIALS)) {
+    try (LocalCluster cluster = new LocalCluster(folder.resolve("new"), OWN_CREDENTIALS)) {
       Path first = cluster.dataFolder(NODES.getFirst());
       var _ = runTool("restore", "--data-dir=" + first);
       for (String other : NODES.subList(1, NODES.size())) {

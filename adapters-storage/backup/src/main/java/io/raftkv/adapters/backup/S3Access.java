@@ -14,19 +14,21 @@ import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
 /**
- * The settings for access to S3. They never contain credentials: the SDK finds these like every AWS
- * program, in the environment, in {@code ~/.aws}, or by the machine's role.
+ * The settings for access to S3.
  *
  * @param endpoint the URL of storage that is not Amazon's; its URLs have the bucket in the path
  * @param region the region; if empty, that of the environment or {@code ~/.aws}; with an endpoint,
  *     {@code us-east-1} if these name none
+ * @param key the credentials; if empty, the SDK finds them like every AWS program, in the
+ *     environment, in {@code ~/.aws}, or by the machine's role
  */
-public record S3Access(Optional<URI> endpoint, Optional<String> region) {
+public record S3Access(Optional<URI> endpoint, Optional<String> region, Optional<S3Key> key) {
   /** Creates the settings from texts. An empty text means that the setting is not given. */
-  public static S3Access of(String endpoint, String region) {
+  public static S3Access of(String endpoint, String region, Optional<S3Key> key) {
     return new S3Access(
         Optional.of(endpoint).filter(url -> !url.isEmpty()).map(URI::create),
-        Optional.of(region).filter(name -> !name.isEmpty()));
+        Optional.of(region).filter(name -> !name.isEmpty()),
+        key);
   }
 
   S3Client client() {
@@ -37,6 +39,7 @@ public record S3Access(Optional<URI> endpoint, Optional<String> region) {
             // Upload sends an older checksum, which all servers know.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+    key.map(S3Key::provider).ifPresent(builder::credentialsProvider);
     region.map(Region::of).ifPresent(builder::region);
     endpoint.ifPresent(
         url -> {

@@ -9,7 +9,6 @@ import com.robothy.s3.rest.bootstrap.LocalS3Mode;
 import io.raftkv.application.port.BackupPlace;
 import io.raftkv.testkit.backup.BackupPlaceContract;
 import java.io.IOException;
-import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -37,8 +36,7 @@ final class BucketPlaceTest extends BackupPlaceContract {
   }
 
   private static S3Access access() {
-    return new S3Access(
-        Optional.of(URI.create("http://127.0.0.1:" + SERVER.getPort())), Optional.empty());
+    return S3Access.of("http://127.0.0.1:" + SERVER.getPort(), "", Optional.empty());
   }
 
   private static String bucket() {

@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +83,7 @@ final class RoleTest {
             url);
     settings.forEach(System::setProperty);
     try {
-      S3Access access = new S3Access(Optional.of(URI.create(url)), Optional.empty());
+      S3Access access = S3Access.of(url, "", Optional.empty());
       assertEquals(List.of(), PlaceAddress.parse("s3://backups/prod").open(access).list());
     } finally {
       server.stop(0);

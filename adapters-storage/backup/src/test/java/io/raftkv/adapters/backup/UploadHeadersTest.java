@@ -34,6 +34,8 @@ final class UploadHeadersTest {
 
   private final List<String> checksums = new CopyOnWriteArrayList<>();
   private final List<String> authorizations = new CopyOnWriteArrayList<>();
+  private final List<String> tokens = new CopyOnWriteArrayList<>();
+  private Optional<S3Key> key = Optional.empty();
   private HttpServer server;
 
   @BeforeEach
@@ -54,6 +56,7 @@ final class UploadHeadersTest {
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
       authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
+      tokens.add(String.valueOf(exchange.getRequestHeaders().getFirst("X-Amz-Security-Token")));
       exchange.getRequestBody().readAllBytes();
       int status = 200;
       String body = "<UploadId>u</UploadId>";
@@ -73,7 +76,7 @@ final class UploadHeadersTest {
   private void write(Optional<String> region, byte[] content) throws IOException {
     URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     PlaceAddress.parse("s3://locked/prod")
-        .open(new S3Access(Optional.of(url), region))
+        .open(new S3Access(Optional.of(url), region, key))
         .write("a", out -> out.write(content));
   }
 
@@ -107,5 +110,20 @@ final class UploadHeadersTest {
       assertTrue(authorization.contains("/" + regions.removeFirst() + "/s3/"), authorization);
     }
     assertEquals(List.of(), regions);
+  }
+
+  @Test
+  void aKeyOfItsOwnComesBeforeTheCredentialsOfTheEnvironment() throws IOException {
+    write(Optional.empty(), new byte[1]);
+    key = S3Key.of("own", "own-secret", "");
+    write(Optional.empty(), new byte[1]);
+    key = S3Key.of("temporary\n", "own-secret\n", "session\n");
+    write(Optional.empty(), new byte[1]);
+    assertEquals(
+        List.of("id", "own", "temporary"),
+        authorizations.stream()
+            .map(header -> header.replaceFirst(".*Credential=([^/]*)/.*", "$1"))
+            .toList());
+    assertEquals(List.of("null", "null", "session"), tokens);
   }
 }

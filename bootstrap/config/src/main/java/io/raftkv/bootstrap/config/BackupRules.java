@@ -12,6 +12,11 @@ final class BackupRules {
   private BackupRules() {}
 
   static void check(Configuration configuration) throws ConfigFault {
+    try {
+      var _ = BackupSettings.key(configuration);
+    } catch (IllegalArgumentException e) {
+      throw new ConfigFault(String.valueOf(e.getMessage()));
+    }
     if (configuration.value(BackupSettings.TO).isEmpty()) {
       for (Setting<?> idle : List.of(BackupSettings.RECIPIENTS, BackupSettings.S3_ENDPOINT)) {
         if (!configuration.text(idle).isEmpty()) {

@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.config;
 import io.raftkv.adapters.backup.AgeRecipients;
 import io.raftkv.adapters.backup.PlaceAddress;
 import io.raftkv.adapters.backup.S3Access;
+import io.raftkv.adapters.backup.S3Key;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -68,10 +69,35 @@ public final class BackupSettings {
           "",
           "the region of the S3 bucket; if empty, that of AWS_REGION or ~/.aws");
 
+  static final Setting<String> S3_ACCESS_KEY_ID =
+      TABLE.secret(
+          "backup.s3_access_key_id",
+          SettingType.TEXT,
+          "the id of an access key that only backups use; if empty, they use the"
+              + " credentials of AWS_ACCESS_KEY_ID, ~/.aws or a role");
+
+  static final Setting<String> S3_SECRET_ACCESS_KEY =
+      TABLE.secret(
+          "backup.s3_secret_access_key", SettingType.TEXT, "the secret of that access key");
+
+  static final Setting<String> S3_SESSION_TOKEN =
+      TABLE.secret(
+          "backup.s3_session_token",
+          SettingType.TEXT,
+          "the session token of that access key, if it is temporary");
+
   private BackupSettings() {}
 
   /** Returns the access to S3 that these settings describe. */
   public static S3Access access(Configuration configuration) {
-    return S3Access.of(configuration.value(S3_ENDPOINT), configuration.value(S3_REGION));
+    return S3Access.of(
+        configuration.value(S3_ENDPOINT), configuration.value(S3_REGION), key(configuration));
+  }
+
+  static Optional<S3Key> key(Configuration configuration) {
+    return S3Key.of(
+        configuration.value(S3_ACCESS_KEY_ID),
+        configuration.value(S3_SECRET_ACCESS_KEY),
+        configuration.value(S3_SESSION_TOKEN));
   }
 }

@@ -33,6 +33,17 @@ final class BackupSettingsTest {
   }
 
   @Test
+  void backupsHaveCredentialsOfTheirOwnThatAreNeverPrinted() {
+    Configuration settings =
+        assertInstanceOf(
+                ConfigOutcome.Run.class,
+                load("--backup.s3-access-key-id=id", "--backup.s3-secret-access-key=hidden"))
+            .configuration();
+    assertTrue(BackupSettings.access(settings).key().isPresent());
+    assertFalse((settings.print() + BackupSettings.access(settings)).contains("hidden"));
+  }
+
+  @Test
   void aPostQuantumKeyIsRefusedInAShortLine() {
     String key = "age1pq1" + "q".repeat(1952);
     String line =
@@ -52,6 +63,10 @@ final class BackupSettingsTest {
             List.of("--backup.to=./data/../data", "would be lost with it"),
             List.of("--backup.to=/b", "--backup.every=10ms", "a second at least"),
             List.of("--backup.recipients=" + PUBLIC, "set backup.to as well"),
+            List.of("--backup.s3-access-key-id=a", "set both"),
+            List.of("--backup.s3-secret-access-key=AGE-SECRET", "set both"),
+            List.of("--backup.s3-session-token=AGE-SECRET", "set both"),
+            List.of("--backup.s3-access-key-id=a\nb", "--backup.s3-secret-access-key=c", "control"),
             List.of("--backup.to=/b", "--backup.recipients=AGE-SECRET-KEY-1X", "public keys"))) {
       String[] flags = wrong.subList(0, wrong.size() - 1).toArray(String[]::new);
       String line = assertInstanceOf(ConfigOutcome.Refused.class, load(flags)).line();

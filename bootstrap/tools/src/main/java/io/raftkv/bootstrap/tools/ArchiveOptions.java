@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.tools;
 import io.raftkv.adapters.backup.AgeIdentities;
 import io.raftkv.adapters.backup.PlaceAddress;
 import io.raftkv.adapters.backup.S3Access;
+import io.raftkv.adapters.backup.S3Key;
 import io.raftkv.adapters.storage.cipher.DamagedFileException;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.cipher.FileHeader;
@@ -103,9 +104,22 @@ final class ArchiveOptions {
   /** Returns the place at an address. */
   BackupPlace place(String address) {
     try {
-      return PlaceAddress.parse(address).open(S3Access.of(endpoint, region));
+      return PlaceAddress.parse(address).open(S3Access.of(endpoint, region, s3Key()));
     } catch (IllegalArgumentException e) {
       throw new ToolFault(ToolFault.USAGE, address + " must be " + e.getMessage());
+    }
+  }
+
+  /** Returns the server's key for S3. It has no options, because other users can read those. */
+  private static Optional<S3Key> s3Key() {
+    Map<String, String> variables = System.getenv();
+    try {
+      return S3Key.of(
+          variables.getOrDefault("RAFTKV_BACKUP__S3_ACCESS_KEY_ID", ""),
+          variables.getOrDefault("RAFTKV_BACKUP__S3_SECRET_ACCESS_KEY", ""),
+          variables.getOrDefault("RAFTKV_BACKUP__S3_SESSION_TOKEN", ""));
+    } catch (IllegalArgumentException e) {
+      throw new ToolFault(ToolFault.USAGE, "the variables RAFTKV_BACKUP__S3_*: " + e.getMessage());
     }
   }
 

@@ -1,0 +1,50 @@
+package io.raftkv.adapters.backup;
+
+import java.util.Optional;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+
+/** An access key that only S3 gets. Its text shows no secret. Immutable. */
+public final class S3Key {
+  private final String id;
+  private final String secret;
+  private final String sessionToken;
+
+  private S3Key(String id, String secret, String sessionToken) {
+    this.id = id;
+    this.secret = secret;
+    this.sessionToken = sessionToken;
+  }
+
+  /**
+   * Returns the key with these parts; empty if all are blank. Blanks at their ends are ignored,
+   * such as the last line break of a Kubernetes Secret.
+   *
+   * @throws IllegalArgumentException if only some parts are given, or if a part is invalid
+   */
+  public static Optional<S3Key> of(String id, String secret, String sessionToken) {
+    S3Key key = new S3Key(id.strip(), secret.strip(), sessionToken.strip());
+    String parts = key.id + key.secret + key.sessionToken;
+    if (parts.isEmpty()) {
+      return Optional.empty();
+    }
+    if (key.id.isEmpty() || key.secret.isEmpty()) {
+      throw new IllegalArgumentException(
+          "set both backup.s3_access_key_id and backup.s3_secret_access_key");
+    }
+    // The HTTP client's own check of headers would show the session token in its message.
+    if (parts.chars().anyMatch(Character::isISOControl)) {
+      throw new IllegalArgumentException("the credentials for S3 must have no control characters");
+    }
+    return Optional.of(key);
+  }
+
+  AwsCredentialsProvider provider() {
+    return StaticCredentialsProvider.create(
+        sessionToken.isEmpty()
+            ? AwsBasicCredentials.create(id, secret)
+            : AwsSessionCredentials.create(id, secret, sessionToken));
+  }
+}
