@@ -23,11 +23,11 @@ build:              ## build the server and kvcli in bootstrap/target, if a sour
 	$(MVN) -q -Prun -Draftkv.flags=--version
 run:                ## build and start a server on port 8080
 	$(MVN) -q -Prun
-test:               ## run the unit tests
+test:               ## run the linters and the quick unit tests
 	$(MVN) test
-verify:             ## run the linters, the unit tests and a core of the tests on real processes; needs only a JDK
+verify:             ## the same, and a core of the tests on real processes; needs only a JDK
 	$(MVN) verify
-test-rest:          ## run the other tests on real processes; as root, installs what they need
+test-rest:          ## run all other tests; as root, installs what they need
 	@MVN="$(MVN)" .ci/rest
 test-integration: verify test-rest  ## both
 test-chaos:         ## inject random faults into a cluster and check all responses: SECONDS=600 SEED=n
@@ -44,7 +44,7 @@ test-operator:      ## run all scenarios of the Kubernetes operator against a re
 soak:               ## test random power losses and kills for longer; a failure prints its seed
 	$(MVN) -q verify -pl adapters-storage,bootstrap -am -Dtest=PowerLossTest -Dit.test=KillLoopIT \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
-	  -Draftkv.histories=$(HISTORIES) -Draftkv.minutes=$(MINUTES) \
+	  -Draftkv.rest -Draftkv.histories=$(HISTORIES) -Draftkv.minutes=$(MINUTES) \
 	  -Djunit.jupiter.execution.timeout.default=24h
 bench: dist         ## run all benchmarks for half an hour; writes REPORT, and DOCS if set; see docs/benchmarks.md
 	DOCS=$(DOCS) benchmarks/run.sh full $(REPORT)

@@ -610,19 +610,25 @@
     <profile>
       <id>core</id>
       <activation><property><name>!raftkv.rest</name></property></activation>
-      <properties><failsafe.includesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.includesFile></properties>
+      <properties>
+        <surefire.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-unit-tests.txt</surefire.excludesFile>
+        <failsafe.includesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.includesFile>
+        <raftkv.core>true</raftkv.core>
+        <!-- For modules whose slow tests gain by the optimising compiler. Their quick ones do not. -->
+        <computing.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=1</computing.jvm>
+      </properties>
     </profile>
     <!-- What mvn verify leaves out. .ci/rest runs this, once it has installed what the tests need. -->
     <profile>
       <id>rest</id>
       <activation><property><name>raftkv.rest</name></property></activation>
       <properties>
+        <surefire.includesFile>${maven.multiModuleProjectDirectory}/.mvn/slow-unit-tests.txt</surefire.includesFile>
         <failsafe.excludesFile>${maven.multiModuleProjectDirectory}/.mvn/core-tests.txt</failsafe.excludesFile>
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <!-- The unit tests that skip themselves without root, a program or a download. -->
-        <test>AlertRulesTest,AuditTrailTest,DashboardsTest,DeployedFilesTest,Java17Test,PublishedHistoriesTest</test>
-        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+        <raftkv.core>false</raftkv.core>
+        <computing.jvm/>
       </properties>
     </profile>
     <!-- google-java-format needs a newer JVM than Maven itself. JAVA_HOME selects the JVM. -->

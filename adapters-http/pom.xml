@@ -10,7 +10,7 @@
   <artifactId>raftkv-adapters-http</artifactId>
   <name>RaftKV HTTP adapter</name>
 
-  <properties><!-- TLS computes long enough to benefit from the optimising compiler. --><brief.jvm/></properties>
+  <properties><!-- TLS computes long enough to benefit from the optimising compiler. --><brief.jvm>${computing.jvm}</brief.jvm></properties>
   <dependencies>
     <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId></dependency>
     <dependency><groupId>io.undertow</groupId><artifactId>undertow-core</artifactId></dependency>
@@ -59,13 +59,15 @@
         </configuration>
         <executions>
           <!--
-            Runs the tests of bodies, early responses, pipelines, streams and slow clients a second time, over HTTPS.
+            Runs the tests of bodies, early responses, pipelines, streams and slow clients a second time, over HTTPS,
+            as a part of make test-rest.
           -->
           <execution>
             <id>over-tls</id>
             <goals><goal>test</goal></goals>
             <configuration>
               <systemPropertyVariables combine.children="append"><raftkv.http.tls>true</raftkv.http.tls></systemPropertyVariables>
+              <skip>${raftkv.core}</skip>
               <reportNameSuffix>tls</reportNameSuffix>
               <!-- The other tests do not depend on the connection, or open their own. -->
               <includes><include>**/ProtocolTest.java</include><include>**/RequestBodyTest.java</include><include>**/AdminRoutesTest.java</include><include>**/BatchRouteTest.java</include><include>**/KeyDetailRoutesTest.java</include><include>**/SlowClientsTest.java</include><include>**/WatchRouteTest.java</include><include>**/WatchReadersTest.java</include></includes>

@@ -219,7 +219,7 @@
               <executable>${project.basedir}/src/train/make-dist.sh</executable>
               <arguments><argument>${project.build.directory}/dist/raftkv-${project.version}</argument></arguments>
               <!-- A short training run is enough for tests. -->
-              <environmentVariables><TRAINING_SECONDS>2</TRAINING_SECONDS></environmentVariables>
+              <environmentVariables><TRAINING_SECONDS>1</TRAINING_SECONDS></environmentVariables>
             </configuration>
           </execution>
         </executions>

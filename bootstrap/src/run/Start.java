@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
  * <p>A second Maven does the build. It runs on this JDK, and so compiles in its own process. It
  * builds only the server's modules, and leaves out tests and linters.
  */
+@SuppressWarnings("DefaultPackage") // Java runs this file from its source, wherever it lies
 final class Start {
   private static final Path ROOT = Path.of("").toAbsolutePath();
   private static final Path LOG = ROOT.resolve("target/build.log");

@@ -77,8 +77,8 @@
 #  key_file: certs/server-key.pem
 #  ca_file: certs/ca-cert.pem
 #  enable_mtls: false
-#  allow_plain: false              # true: plain connections are accepted too, while a running cluster switches
 #  strict_transport: false         # true: browsers use only HTTPS for this host, at all of its ports
+#  allow_plain: false              # true: plain connections are accepted too, while a running cluster switches
 
 #encryption:                       # of the node's files; see docs/encryption.md
 #  key: ""                         # file:PATH, env:NAME, aws-kms:KEY or vault:URL

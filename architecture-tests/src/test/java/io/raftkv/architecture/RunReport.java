@@ -37,6 +37,7 @@ final class RunReport {
   private static final int LINE_CHARS_MAX = 120;
 
   private final String core;
+  private final String slow;
   private final Set<String> expected = new TreeSet<>();
   private final Set<String> ran = new HashSet<>();
   private final Map<String, Set<String>> skippedByReason = new TreeMap<>();
@@ -45,6 +46,7 @@ final class RunReport {
 
   RunReport(Path root, Instant start) throws IOException {
     core = Files.readString(root.resolve(".mvn/core-tests.txt"));
+    slow = Files.readString(root.resolve(".mvn/slow-unit-tests.txt"));
     for (var module :
         MODULE.matcher(Files.readString(root.resolve("pom.xml"))).results().toList()) {
       Path folder = root.resolve(module.group(1));
@@ -129,7 +131,8 @@ final class RunReport {
   }
 
   private boolean belongsToVerify(String name) {
-    return !name.endsWith("IT") || core.contains("/" + name + ".java");
+    String pattern = "/" + name + ".java";
+    return name.endsWith("IT") ? core.contains(pattern) : !slow.contains(pattern);
   }
 
   private void read(Path report) throws IOException {

@@ -23,6 +23,7 @@ final class RunReportTest {
   void project() throws IOException {
     write("pom.xml", "<module>m</module>");
     write(".mvn/core-tests.txt", "**/CoreIT.java");
+    write(".mvn/slow-unit-tests.txt", "**/SlowTest.java");
     for (String name : List.of("UnitTest", "CoreIT", "LongIT", "OperatorRecoveryIT")) {
       write("m/src/test/java/p/" + name + ".java", "class " + name + " {}");
     }
@@ -33,6 +34,7 @@ final class RunReportTest {
 
   @Test
   void aClassWithoutAReportIsNamedWithTheCommandThatRunsIt() throws IOException {
+    write("m/src/test/java/p/SlowTest.java", "class SlowTest {}");
     Path earlier = report("LongIT", 60, "");
     Files.setLastModifiedTime(earlier, FileTime.from(START.minusSeconds(1)));
     RunReport report = new RunReport(root, START);
@@ -43,7 +45,7 @@ final class RunReportTest {
         - The operator's long scenarios take half an hour; `make test-operator` runs them.
             OperatorRecoveryIT
         - These need more time, root or other programs; `make test-rest` runs them.
-            LongIT\
+            LongIT SlowTest\
         """,
         String.join("\n", report.leftOut()));
     assertFalse(report.isComplete());

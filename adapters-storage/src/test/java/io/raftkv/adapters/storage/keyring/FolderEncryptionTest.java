@@ -215,7 +215,7 @@ final class FolderEncryptionTest {
   @Test
   void aKeyThatOnlyEncryptsIsNeverReliedOn() throws IOException {
     masters.refuseUnwraps(1);
-    assertTrue(refusal(masters, true).endsWith(" refuses to decrypt)"));
+    assertTrue(refusal(masters, true).contains(" refuses to decrypt); repair that"));
     FolderEncryption running = started(masters, true);
     Map<String, ByteBuffer> before = files();
     masters.refuseUnwraps(Integer.MAX_VALUE);

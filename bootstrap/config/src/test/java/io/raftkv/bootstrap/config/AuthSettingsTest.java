@@ -160,7 +160,7 @@ final class AuthSettingsTest {
     }
     for (Setting<?> setting : Settings.all()) {
       String key = setting.name().substring(setting.name().indexOf('.') + 1);
-      boolean hasSecretName = key.matches(".*(secret|password|token|admin_key)");
+      boolean hasSecretName = key.matches(".*(secret|password|token|admin_key|access_key(_id)?)");
       assertEquals(hasSecretName, setting.isSecret(), setting.name());
     }
     // An empty secret is printed as empty.
