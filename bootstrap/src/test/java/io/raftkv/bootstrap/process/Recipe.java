@@ -26,7 +26,7 @@ record Recipe(String command, @Nullable String shown) {
 
   /** The parts of an output that differ from run to run. */
   private static final String VARYING =
-      "(?<gap>…|\\.\\.\\.)|(?<id>\\b[0-9a-f]{16}\\b|(?<=token\":)\\d+|\\b[0-9a-f-]{36}\\b)|(?<space>\\s+)"
+      "(?<gap>…|\\.\\.\\.)|(?<id>\\b[0-9a-f]{14,16}\\b|(?<=token\":)\\d+|\\b[0-9a-f-]{36}\\b)|(?<space>\\s+)"
           + "|(?<state>follower|candidate)(?=\",\"leader\":\"\")"
           + "|(?<hex>\\b(?=[a-f]*\\d)(?=\\d*[a-f])(?:[0-9a-f]{4}){1,8}\\b)|\\d[\\d-]{7,9}T[\\d:.]+Z"
           + "|(?<=(?:revision|token|index|id|seconds|ttl|remaining|expires in|expires_at)[\": ]{1,3})"
