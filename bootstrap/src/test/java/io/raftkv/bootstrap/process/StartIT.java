@@ -78,7 +78,12 @@ final class StartIT {
             "--storage.data-dir=" + folder);
     try (ServerProcess server = ServerProcess.run(command, Map.of())) {
       assertRefused(
-          server, "out of memory (", "the heap may grow to ", " MiB", folder.toString(), "-Xmx2g");
+          server,
+          "out of memory (",
+          "the heap may grow to ",
+          " MiB",
+          folder.toString(),
+          "KVSTORE_OPTS=-Xmx");
     }
     try (ServerProcess server = ServerProcess.start(folder)) {
       assertEquals(200, status(server.awaitReady().resolve("/keys/k" + (VALUES - 1))));
