@@ -307,8 +307,11 @@ final class ShardMovesTest extends ShardsTestCase {
   void withAnOldNodeNoMoveOvertakesAnother() throws InterruptedException {
     keepAnOldNode();
     List<Long> ids = List.of(split(range("m", "n")), split(range("x", "y")));
-    ids.forEach(id -> step(new ShardStep.Merge(id, 0)));
-    List<Runnable> moves = tasks(2);
+    List<Runnable> moves = new ArrayList<>();
+    for (long id : ids) { // one by one, because moves of the same age fall due in any order
+      step(new ShardStep.Merge(id, 0));
+      moves.addAll(tasks(1));
+    }
     long attempt = state(0).territory().attempt();
     moves.getLast().run(); // another node may be running the first one
     assertEquals(attempt, state(0).territory().attempt());
