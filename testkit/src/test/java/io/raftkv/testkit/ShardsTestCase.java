@@ -43,7 +43,7 @@ abstract class ShardsTestCase {
   final LocalShards asked; // the node that clients use
   private final ShardedStores stores;
   final Queue<String> logged = new ConcurrentLinkedQueue<>();
-  final ShardMover mover = new ShardMover(groups, Duration.ofMillis(100), logged::add);
+  ShardMover mover = new ShardMover(groups, Duration.ofMillis(100), logged::add);
 
   /** Creates a case in which clients use a node that has all shards. */
   ShardsTestCase() {

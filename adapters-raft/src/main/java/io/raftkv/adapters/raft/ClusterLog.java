@@ -21,6 +21,7 @@ import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.IntSupplier;
 import org.apache.logging.log4j.CloseableThreadContext;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -48,6 +49,7 @@ final class ClusterLog {
   private final InstantSource clock;
   private final Duration patience;
   private final int entryBytesMax;
+  private volatile IntSupplier formatInUse = () -> BatchCodec.OLDEST_FORMAT;
 
   ClusterLog(
       Identity identity,
@@ -70,6 +72,11 @@ final class ClusterLog {
     this.clock = clock;
     this.patience = patience;
     this.entryBytesMax = entryBytesMax;
+  }
+
+  /** Sets the format up to which no batch is held back, whatever the members report. */
+  void neverHoldBack(IntSupplier format) {
+    formatInUse = format;
   }
 
   /**
@@ -243,7 +250,7 @@ final class ClusterLog {
   /** Returns whether some member could not apply the batch, and would have to leave the cluster. */
   private boolean isTooNewForMembers(ByteBuffer encoded) {
     int format = codec.formatOf(encoded);
-    return format > BatchCodec.OLDEST_FORMAT
+    return format > formatInUse.getAsInt()
         && format > identity.commonFormat(current.members().voters());
   }
 

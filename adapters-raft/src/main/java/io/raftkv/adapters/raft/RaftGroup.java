@@ -286,6 +286,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
 
   @Override
   public LogStart start(ReplicatedState state) throws IOException {
+    log.neverHoldBack(state::formatInUse);
     ReplicaPorts ports =
         new ReplicaPorts(state, snapshots, codec, options.cipher(), applied, limit, events);
     LogStart start = opening.open(ports, events::snapshotTaken);

@@ -1,7 +1,9 @@
 package io.raftkv.application.api;
 
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.KeyRange;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request to delete all keys of some ranges.
@@ -16,9 +18,14 @@ import java.util.List;
  *     caller needs none
  * @param deletedBefore the number of keys that the request has deleted in other shards. It is
  *     remembered for retries, and is no part of the reply
+ * @param partOf the request over several shards of which this one is a part; null if there is none
  */
 public record RangeDeletion(
-    List<KeyRange> ranges, int atOnceKeys, long previousBytes, long deletedBefore) {
+    List<KeyRange> ranges,
+    int atOnceKeys,
+    long previousBytes,
+    long deletedBefore,
+    @Nullable RequestId partOf) {
   /** Keeps its own copy of the list, and rejects negative numbers. */
   public RangeDeletion {
     ranges = List.copyOf(ranges);
@@ -29,7 +36,7 @@ public record RangeDeletion(
 
   /** Creates a request that has deleted nothing yet. */
   public RangeDeletion(List<KeyRange> ranges, int atOnceKeys, long previousBytes) {
-    this(ranges, atOnceKeys, previousBytes, 0);
+    this(ranges, atOnceKeys, previousBytes, 0, null);
   }
 
   /** Creates a request to delete the keys of one range in steps. */
@@ -39,6 +46,6 @@ public record RangeDeletion(
 
   /** Returns the same request for other ranges. */
   public RangeDeletion withRanges(List<KeyRange> others) {
-    return new RangeDeletion(others, atOnceKeys, previousBytes, deletedBefore);
+    return new RangeDeletion(others, atOnceKeys, previousBytes, deletedBefore, partOf);
   }
 }

@@ -16,6 +16,9 @@ public interface BatchCodec {
   /** The first format with leases. A version that cannot read it knows nothing about leases. */
   int LEASES_FORMAT = 2;
 
+  /** The first format with fences. */
+  int FENCES_FORMAT = 6;
+
   /** Returns the newest format that this version can read. */
   int newestFormat();
 

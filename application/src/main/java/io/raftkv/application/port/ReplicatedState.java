@@ -21,6 +21,14 @@ public interface ReplicatedState {
   View view();
 
   /**
+   * Returns the format of batches that ordinary writes need in this state. The log has such a batch
+   * already, so holding back another one would protect no member. Any thread may call this.
+   */
+  default int formatInUse() {
+    return BatchCodec.OLDEST_FORMAT;
+  }
+
+  /**
    * Returns an image of the state after the last entry. Another thread reads the image while this
    * state applies more entries.
    */
@@ -52,6 +60,13 @@ public interface ReplicatedState {
       @Override
       public View view() {
         return machine.view();
+      }
+
+      @Override
+      public int formatInUse() {
+        return machine.territory().requiresFences()
+            ? BatchCodec.FENCES_FORMAT
+            : BatchCodec.OLDEST_FORMAT;
       }
 
       @Override

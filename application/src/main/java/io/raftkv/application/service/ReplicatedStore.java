@@ -25,6 +25,7 @@ import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.visit.Sender;
 import io.raftkv.domain.access.Authority;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
@@ -60,6 +61,7 @@ public final class ReplicatedStore implements KeyValueStore {
   private final ReplicatedStore base; // this store, or the one that this store is a view of
   private final @Nullable Authority authority;
   private final @Nullable RequestTrace trace;
+  private final long nextAttempt; // as in Fence
 
   private volatile boolean open;
 
@@ -106,10 +108,14 @@ public final class ReplicatedStore implements KeyValueStore {
     this.base = this;
     this.authority = null;
     this.trace = null;
+    this.nextAttempt = Fence.ANY_ATTEMPT;
   }
 
   private ReplicatedStore(
-      ReplicatedStore base, @Nullable Authority authority, @Nullable RequestTrace trace) {
+      ReplicatedStore base,
+      @Nullable Authority authority,
+      @Nullable RequestTrace trace,
+      long nextAttempt) {
     this.groupCommit = base.groupCommit;
     this.readGate = base.readGate;
     this.stateMachine = base.stateMachine;
@@ -122,6 +128,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.base = base;
     this.authority = authority;
     this.trace = trace;
+    this.nextAttempt = nextAttempt;
   }
 
   /** Sets the memory that keys and remembered requests may use from now on. */
@@ -158,7 +165,12 @@ public final class ReplicatedStore implements KeyValueStore {
   public ReplicatedStore forSender(Sender sender) {
     return sender.authority() == null && !sender.trace().isFromClient()
         ? base
-        : new ReplicatedStore(base, sender.authority(), sender.trace());
+        : new ReplicatedStore(base, sender.authority(), sender.trace(), Fence.ANY_ATTEMPT);
+  }
+
+  /** Works as {@link #forCaller}, for a sender that has chosen this group by a table of shards. */
+  public ReplicatedStore forSender(Sender sender, long nextAttempt) {
+    return new ReplicatedStore(base, sender.authority(), sender.trace(), nextAttempt);
   }
 
   /** Returns the memory that the keys may still take, in bytes. */
@@ -167,10 +179,16 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {
+    boolean isFenced = id != null && stateMachine.territory().requiresFences();
+    return submit(command, id, isFenced ? new Fence(nextAttempt, null) : null);
+  }
+
+  private CompletableFuture<WriteReply> submit(
+      Command command, @Nullable RequestId id, @Nullable Fence fence) {
     if (!isOpen()) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.RECOVERING));
     }
-    Command once = id == null ? command : new Command.Once(id, command);
+    Command once = id == null ? command : new Command.Once(id, command, fence);
     Command sent = authority == null ? once : new Command.SentBy(authority, once);
 
     if (!quota.hasRoomFor(command)) {
@@ -241,9 +259,24 @@ public final class ReplicatedStore implements KeyValueStore {
   @Override
   public CompletableFuture<RangeDeletionReply> deleteRange(
       RangeDeletion deletion, @Nullable RequestId id) {
-    return new RangeDeletions(deletion, command -> submit(command, id), this::scan)
+    return new RangeDeletions(
+            deletion, command -> submitStep(command, id, deletion.partOf()), this::scan)
         .begin()
         .thenApply(counts::counted);
+  }
+
+  /** Proposes a step of a deletion. That of a part has a fence as soon as all nodes know fences. */
+  private CompletableFuture<WriteReply> submitStep(
+      Command step, @Nullable RequestId id, @Nullable RequestId partOf) {
+    if (partOf == null) {
+      return submit(step, id);
+    }
+    return submit(step, id, new Fence(nextAttempt, partOf))
+        .thenCompose(
+            reply ->
+                reply.equals(new WriteReply.Refused(Refusal.UPGRADING))
+                    ? submit(step, id)
+                    : CompletableFuture.completedFuture(reply));
   }
 
   @Override

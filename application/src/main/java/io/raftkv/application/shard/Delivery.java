@@ -6,6 +6,8 @@ import io.raftkv.application.service.Transactions;
 import io.raftkv.application.visit.Sender;
 import io.raftkv.application.visit.StoreCall;
 import io.raftkv.application.visit.VisitReply;
+import io.raftkv.domain.command.Fence;
+import io.raftkv.domain.command.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * time remembers it. So all groups that had the keys lately are asked first: what a group has not
  * applied before it gave a key away, it never will. This node's table may lack such groups. The
  * holder then knows of a later move than the table, and refuses the write until the table has it.
+ * The same {@link Fence} stops a write that was held up while its keys left and returned.
  */
 record Delivery(ShardGroups groups, Sender sender, TransactionCounts counts) {
   /** Sends the write, and waits for its keys if they move or are claimed. */
@@ -49,8 +52,7 @@ record Delivery(ShardGroups groups, Sender sender, TransactionCounts counts) {
           : new TwoPhaseCommit(this, route, call).run();
     }
     long holder = route.holders().keySet().iterator().next();
-    return route
-        .recall(groups, sender, call.id())
+    return recall(route, call)
         .thenCompose(
             known -> {
               VisitReply answer = Calls.recalled(call, known);
@@ -63,5 +65,23 @@ record Delivery(ShardGroups groups, Sender sender, TransactionCounts counts) {
                 reply.refusal() == Refusal.STORE_FULL
                     ? call.refused(groups.distant().survey().whyFull(holder))
                     : reply);
+  }
+
+  /** Asks the former groups about the write, and about the deletion of which it is a part. */
+  private CompletableFuture<VisitReply.Recalled> recall(Route route, StoreCall.Write call) {
+    CompletableFuture<VisitReply.Recalled> own = route.recall(groups, sender, call.id());
+    if (!(call instanceof StoreCall.DeleteRange(var deletion, _))) {
+      return own;
+    }
+    return route
+        .recall(groups, sender, deletion.partOf())
+        .thenCombine(
+            own,
+            (whole, part) -> {
+              if (whole.outcome() instanceof Outcome.RangeDeleted) {
+                return new VisitReply.Recalled(null, Refusal.MOVED); // as the holder would answer
+              }
+              return whole.outcome() == null && whole.refusal() == null ? part : whole;
+            });
   }
 }

@@ -132,27 +132,6 @@ public final class LeaseCopies {
             });
   }
 
-  /**
-   * Prepares the groups of a move for leases that end meanwhile. While a node is too old for that,
-   * the move goes on without. The first group is asked first, since it knows the versions of all
-   * nodes.
-   */
-  static void keepLapsed(LocalPlace source, Place target) throws Relocation.Stopped {
-    for (Place place : List.of(LocalPlace.first(source.groups()), source, target)) {
-      if (place instanceof LocalPlace here
-          && here.group().stateMachine().territory().keepsLapsed()) {
-        continue;
-      }
-      WriteReply reply = place.submit(new Command.ForShards(new ShardStep.KeepLapsed())).join();
-      if (reply.equals(new WriteReply.Refused(Refusal.UPGRADING))) {
-        return;
-      }
-      if (!(reply instanceof WriteReply.Applied)) {
-        throw new Relocation.Stopped("shard " + place.id() + " takes no writes");
-      }
-    }
-  }
-
   static Arrival.LeaseCopy copyOf(Lease lease) {
     return new Arrival.LeaseCopy(lease.id(), lease.timeToLiveOfCopies());
   }

@@ -1,5 +1,6 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
@@ -84,13 +85,17 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
   /**
    * Proposes the write, unless it has an id and the sender has missed a move of this group. The
    * keys may then have left and returned, and a group that the sender has not asked may remember
-   * the write. This replica may lag a little, because {@link ShardMover} lets no keys return at
-   * once.
+   * the write. A group that requires fences decides that in its log. For any other group this
+   * replica decides. It may lag a little, because {@link ShardMover} lets no keys return at once.
    */
   private CompletableFuture<VisitReply> propose(
       Sender sender, StoreCall.Write call, long nextAttempt) {
     if (call.id() == null || nextAttempt == 0) {
       return call.at(group.store().forSender(sender));
+    }
+    KeyValueStore store = group.store().forSender(sender, nextAttempt);
+    if (group.stateMachine().territory().requiresFences()) {
+      return call.at(store);
     }
     if (!group.store().isOpen()) {
       return CompletableFuture.completedFuture(call.refused(Refusal.RECOVERING));
@@ -103,7 +108,7 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
               boolean isMissed = group.stateMachine().territory().attempt() >= nextAttempt;
               Refusal why = isMissed ? Refusal.MOVED : reached.refusal();
               return why == null
-                  ? call.at(group.store().forSender(sender))
+                  ? call.at(store)
                   : CompletableFuture.completedFuture(call.refused(why));
             });
   }

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only the last part carries the request's id. So a group that remembers the id proves that the
  * whole deletion is complete, wherever the keys are by now. Each earlier part has an id of its own,
- * by which a retry of an unfinished deletion skips it.
+ * by which a retry of an unfinished deletion skips it. A {@link DeletionRecord} stops the parts of
+ * other attempts that are still under way.
  */
 final class PartedDeletion {
   private final Delivery delivery;
@@ -66,15 +67,19 @@ final class PartedDeletion {
                   : reply.refusal() == Refusal.MOVED && deleted > before) {
                 return run();
               }
-              return CompletableFuture.completedFuture(
-                  why == null
-                      ? new RangeDeletionReply.Done(
-                          revision,
-                          deleted,
-                          previous.stream().sorted(Comparator.comparing(KeyEntry::key)).toList(),
-                          hasAllPrevious)
-                      : new RangeDeletionReply.Stopped(deleted, why));
+              return why == null
+                  ? complete()
+                  : CompletableFuture.completedFuture(new RangeDeletionReply.Stopped(deleted, why));
             });
+  }
+
+  private CompletableFuture<RangeDeletionReply> complete() {
+    previous.sort(Comparator.comparing(KeyEntry::key));
+    RangeDeletionReply.Done done =
+        new RangeDeletionReply.Done(revision, deleted, List.copyOf(previous), hasAllPrevious);
+    return id == null
+        ? CompletableFuture.completedFuture(done)
+        : new DeletionRecord(delivery, deletion.ranges(), id, done).spread();
   }
 
   private CompletableFuture<VisitReply> deleteNextPart() {
@@ -121,15 +126,19 @@ final class PartedDeletion {
       room -= entry.versioned().value().size();
     }
     // Only the outcome of the whole request counts the keys of earlier parts.
-    long before = id != null && id.equals(callId) ? deleted : 0;
+    boolean isLast = id != null && id.equals(callId);
     return new StoreCall.DeleteRange(
-        new RangeDeletion(ranges, 0, Math.max(0, room), before), callId);
+        new RangeDeletion(ranges, 0, Math.max(0, room), isLast ? deleted : 0, isLast ? null : id),
+        callId);
   }
 
   /** Notes what was deleted, and returns the reply. */
   private VisitReply noted(VisitReply reply, List<Part> rest) {
     switch (((VisitReply.RangeDeleted) reply).reply()) {
-      case RangeDeletionReply.Stopped(long keys, _) -> add(keys, List.of());
+      case RangeDeletionReply.Stopped(long keys, _) -> {
+        add(keys, List.of());
+        isKnownAsUnfinished = false; // another attempt may have completed the deletion
+      }
       case RangeDeletionReply.Done done -> {
         add(done.keys(), done.previous());
         revision = done.revision();

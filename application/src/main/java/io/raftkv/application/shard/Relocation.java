@@ -1,8 +1,11 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.visit.VisitReply;
+import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -16,6 +19,7 @@ import io.raftkv.domain.state.KeyChange;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.Lease;
+import io.raftkv.domain.state.Territory;
 import io.raftkv.domain.state.VersionedValue;
 import io.raftkv.domain.state.View;
 import java.nio.ByteBuffer;
@@ -26,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +85,8 @@ final class Relocation {
       var _ = release(); // so that the source knows the last attempt
       return;
     }
-    LeaseCopies.keepLapsed(source, to);
+    prepare(new ShardStep.KeepLapsed(), Territory::keepsLapsed);
+    prepare(new ShardStep.RequireFences(), Territory::requiresFences);
     awaitApplied(from); // its history does not show how the keys once came to it
     copy();
     for (int round = 0;
@@ -97,6 +103,26 @@ final class Relocation {
     awaitApplied(from);
     follow(Math.max(released, from.stateMachine().view().revision()));
     var _ = attempt.submit(to, number -> new ShardStep.Hold(number, shard.move(), range, copied));
+  }
+
+  /**
+   * Takes a step in both groups before the keys move. While a node is too old for the step, the
+   * move goes on without. The first group is asked first, since it knows the versions of all nodes.
+   */
+  private void prepare(ShardStep step, Predicate<Territory> isTaken) throws Stopped {
+    for (Place place : List.of(LocalPlace.first(source.groups()), source, to)) {
+      if (place instanceof LocalPlace here
+          && isTaken.test(here.group().stateMachine().territory())) {
+        continue;
+      }
+      WriteReply reply = place.submit(new Command.ForShards(step)).join();
+      if (reply.equals(new WriteReply.Refused(Refusal.UPGRADING))) {
+        return;
+      }
+      if (!(reply instanceof WriteReply.Applied)) {
+        throw new Stopped("shard " + place.id() + " takes no writes");
+      }
+    }
   }
 
   private Outcome.ShardStepDone release() throws Stopped, InterruptedException {

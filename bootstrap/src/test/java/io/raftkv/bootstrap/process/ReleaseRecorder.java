@@ -129,6 +129,11 @@ final class ReleaseRecorder {
       writeOverShards(client, "kept/1/");
       assertEquals(200, client.call("POST", "/admin/snapshot", "").status());
       writeOverShards(client, "kept/2/");
+      assertEquals(
+          200,
+          client
+              .call("DELETE", "/keys?prefix=moved%2Fnone", "", "Idempotency-Key", "job/2")
+              .status());
       assertEquals(201, client.put("moved%2F3", "behind the snapshot").status());
       node.process().killHard();
     }

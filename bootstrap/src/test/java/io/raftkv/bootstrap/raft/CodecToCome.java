@@ -11,17 +11,27 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * The codec of a later version. It has a format 6, which only a new command needs. Here that
+ * The codec of a later version. It has a format 7, which only a new command needs. Here that
  * command is the one that sets a deadline.
  */
 final class CodecToCome implements BatchCodec {
-  private static final int FORMAT = 6;
+  private static final int FORMAT = 7;
 
   private final BatchCodec known = new StorageBatchCodec();
+  private final int newest;
+
+  CodecToCome() {
+    this(FORMAT);
+  }
+
+  /** Creates the codec of a version that reads no format above this one. */
+  CodecToCome(int newest) {
+    this.newest = newest;
+  }
 
   @Override
   public int newestFormat() {
-    return FORMAT;
+    return newest;
   }
 
   @Override
@@ -40,8 +50,8 @@ final class CodecToCome implements BatchCodec {
   @Override
   public CommandBatch decode(ByteBuffer bytes) throws MalformedBytesException {
     int format = formatOf(bytes);
-    if (format > FORMAT) {
-      throw new NewerFormatException("the batch", format, FORMAT);
+    if (format > newest) {
+      throw new NewerFormatException("the batch", format, newest);
     }
     ByteBuffer copy = ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate());
     return known.decode(copy.put(0, (byte) Math.min(format, known.newestFormat())).flip());

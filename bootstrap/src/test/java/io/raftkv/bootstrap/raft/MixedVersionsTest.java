@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.StartMode;
-import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.Cluster.Newcomer;
@@ -16,9 +15,12 @@ import io.raftkv.application.port.LogStart;
 import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.ShardStep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -88,7 +90,7 @@ final class MixedVersionsTest {
       assertEquals(HELD_BACK, writeNew("n2"), leader);
     }
     assertEquals(
-        List.of("6.0.0", "6.0.0", "5.0.0"),
+        List.of("7.0.0", "7.0.0", "6.0.0"),
         nodes.get("n1").node().cluster().members().join().stream()
             .map(Cluster.Member::version)
             .toList());
@@ -100,13 +102,20 @@ final class MixedVersionsTest {
   }
 
   private void downgradedNodeStopsAndLosesNothing() throws IOException {
-    restart("n3", new StorageBatchCodec());
+    assertInstanceOf(
+        AppendReply.Applied.class,
+        append("n1", new Command.ForShards(new ShardStep.RequireFences())));
+    restart("n3", new CodecToCome(BatchCodec.FENCES_FORMAT - 1));
     TestNodes.await("n3 stops", () -> nodes.get("n3").node().obstacle() == Refusal.OUTDATED);
     String trouble = String.valueOf(nodes.get("n3").node().participation().trouble());
     assertTrue(
-        trouble.matches("entry [0-9]+ of the log was written by a newer RaftKV \\(format 6.*"),
+        trouble.matches("entry [0-9]+ of the log was written by a newer RaftKV \\(format 7.*"),
         trouble);
     write("n1");
+    TestNodes.await("the leader knows the version", () -> HELD_BACK.equals(writeNew("n1")));
+    Command delete = new Command.Delete(Key.of("k"), Precondition.NONE);
+    Command fenced = new Command.Once(new RequestId("c", 1), delete, new Fence(1, null));
+    assertInstanceOf(AppendReply.Applied.class, append("n1", fenced), "no other form is left");
     restart("n3", new CodecToCome());
     write("n3");
     TestNodes.await(
@@ -123,6 +132,6 @@ final class MixedVersionsTest {
     ChangeReply.Refused refused =
         assertInstanceOf(
             ChangeReply.Refused.class, nodes.get("n1").node().cluster().join(older).join());
-    assertTrue(refused.reason().contains("it runs version 5.0.0, which"), refused.reason());
+    assertTrue(refused.reason().contains("it runs version 6.0.0, which"), refused.reason());
   }
 }

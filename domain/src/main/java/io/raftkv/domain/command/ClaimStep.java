@@ -65,12 +65,19 @@ public sealed interface ClaimStep {
    */
   record Pause(long millis) implements ClaimStep {}
 
+  /**
+   * Remembers the outcome of a deletion that other groups have completed, so that this group
+   * refuses its late {@linkplain Fence#partOf parts}. The step needs no claim. The outcome is
+   * {@code Elsewhere} if some of the keys are not here.
+   */
+  record Remember(KeyRanges keys, Answer answer) implements ClaimStep {}
+
   /** Returns the approximate size in memory and in the log, in bytes. */
   default int approximateBytes() {
     return 64
         + switch (this) {
-          case Take take ->
-              take.keys().parts().stream().mapToInt(part -> 16 + part.boundBytes()).sum();
+          case Take take -> bytes(take.keys());
+          case Remember remember -> 128 + bytes(remember.keys());
           case Commit commit ->
               128
                   + Edit.approximateBytes(commit.own())
@@ -80,5 +87,9 @@ public sealed interface ClaimStep {
           case Settle settle -> Edit.approximateBytes(settle.edits());
           case Forget _, Pause _ -> 0;
         };
+  }
+
+  private static int bytes(KeyRanges keys) {
+    return keys.parts().stream().mapToInt(part -> 16 + part.boundBytes()).sum();
   }
 }

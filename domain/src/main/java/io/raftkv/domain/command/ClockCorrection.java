@@ -26,7 +26,8 @@ record ClockCorrection(long millis) {
           new Command.Txn(comparisons, correctAll(then), correctAll(otherwise));
       case Command.SetDeadline(var key, long deadline) ->
           new Command.SetDeadline(key, correct(deadline));
-      case Command.Once(var id, Command once) -> new Command.Once(id, correct(once));
+      case Command.Once(var id, Command once, Fence fence) ->
+          new Command.Once(id, correct(once), fence);
       case Command.SentBy(var authority, Command by) -> new Command.SentBy(authority, correct(by));
       case Command.ChangeAccess(AccessChange change) -> new Command.ChangeAccess(correct(change));
       case Command.Internal own -> own;

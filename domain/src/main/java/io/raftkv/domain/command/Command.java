@@ -174,8 +174,14 @@ public sealed interface Command {
    * has been applied before, the outcome of that command is returned instead.
    *
    * @param command a command with which a client changes keys
+   * @param fence null while the group does not {@linkplain ShardStep.RequireFences require} one
    */
-  record Once(RequestId id, Command command) implements Command {
+  record Once(RequestId id, Command command, @Nullable Fence fence) implements Command {
+    /** Creates the command without a fence. */
+    public Once(RequestId id, Command command) {
+      this(id, command, null);
+    }
+
     /** Rejects commands that clients never retry. */
     public Once {
       boolean retried =

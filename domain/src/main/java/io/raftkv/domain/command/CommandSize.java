@@ -55,7 +55,10 @@ final class CommandSize {
         }
         yield sum;
       }
-      case Command.Once once -> 16 + once.id().client().length() + approximateBytes(once.command());
+      case Command.Once once ->
+          (once.fence() == null ? 16 : 96)
+              + once.id().client().length()
+              + approximateBytes(once.command());
       case Command.SentBy sent -> 64 + approximateBytes(sent.command());
       case Command.ChangeAccess access -> access.change().approximateBytes();
       case Command.NameStore _ -> 16;

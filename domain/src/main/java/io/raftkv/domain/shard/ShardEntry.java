@@ -13,6 +13,7 @@ public sealed interface ShardEntry
         ShardEntry.ClaimGate,
         ShardEntry.Loan,
         ShardEntry.KeepsLapsed,
+        ShardEntry.RequiresFences,
         Shard,
         Claim {
   /**
@@ -75,6 +76,9 @@ public sealed interface ShardEntry
 
   /** The note that the group has applied {@link ShardStep.KeepLapsed}. */
   record KeepsLapsed() implements ShardEntry {}
+
+  /** The note that the group has applied {@link ShardStep.RequireFences}. */
+  record RequiresFences() implements ShardEntry {}
 
   /** The first group's note that a shard may have a copy of a lease. */
   record Loan(long lease, long shard) implements ShardEntry {}

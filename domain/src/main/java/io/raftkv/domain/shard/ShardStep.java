@@ -160,6 +160,12 @@ public sealed interface ShardStep {
    */
   record KeepLapsed() implements ShardStep {}
 
+  /**
+   * Makes the group refuse every write that has an id and no fence. Such a write may have been held
+   * up since before the move that follows.
+   */
+  record RequireFences() implements ShardStep {}
+
   /** Replaces the users, API keys and roles by those of the first group. */
   record AdoptDirectory(List<DirectoryEntry> entries) implements ShardStep {
     /** Copies the list. */
@@ -206,7 +212,7 @@ public sealed interface ShardStep {
         }
         yield sum;
       }
-      case KeepLapsed _ -> 64;
+      case KeepLapsed _, RequireFences _ -> 64;
       case Append append -> 64 + append.key().size() + append.part().size();
       case AdoptDirectory directory -> 64 + bytes(directory.entries());
       case AmendDirectory amend -> 64 + bytes(amend.removed()) + bytes(amend.added());

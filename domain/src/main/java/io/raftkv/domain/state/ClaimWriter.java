@@ -41,6 +41,7 @@ final class ClaimWriter {
       case ClaimStep.Take take -> take(take);
       case ClaimStep.Commit commit -> commit(commit);
       case ClaimStep.Settle settle -> settle(settle);
+      case ClaimStep.Remember remember -> remember(remember);
       case ClaimStep.Forget(UUID id) -> {
         Claim claim = claims.find(id);
         if (claim != null && claim.isCommitted()) {
@@ -107,6 +108,20 @@ final class ClaimWriter {
     }
     settle.edits().forEach(this::make);
     claims.remove(claim);
+    return done();
+  }
+
+  private Outcome remember(ClaimStep.Remember step) {
+    ClaimStep.Answer answer = step.answer();
+    if (!territory.holds(step.keys().parts())) {
+      return new Outcome.Elsewhere();
+    }
+    if (!requests.hasRoomFor(answer.client())) {
+      return new Outcome.TooManyClients();
+    }
+    if (requests.recall(answer.client(), answer.sequence()) == null) {
+      requests.remember(answer.client(), answer.sequence(), answer.outcome());
+    }
     return done();
   }
 

@@ -1,7 +1,9 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.access.Authority;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
 import java.util.AbstractList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -83,17 +85,24 @@ final class RequestLedger {
     }
   }
 
-  /**
-   * Returns the outcome to answer without applying the command, or null if it must be applied.
-   *
-   * @param name the client's name, as in {@link ClientRequests#client}
-   */
-  @Nullable Outcome answer(String name, Command.Once once) {
+  /** Returns the outcome to answer without applying the command, or null if it must be applied. */
+  @Nullable Outcome answer(@Nullable Authority sender, Command.Once once) {
+    RequestId whole = once.fence() == null ? null : once.fence().partOf();
+    Outcome ofWhole = whole == null ? null : answer(sender, whole, once.command());
+    if (ofWhole == null) {
+      return answer(sender, once.id(), once.command());
+    }
+    // The sender of a part then asks for the outcome of the whole deletion.
+    return ofWhole instanceof Outcome.RangeDeleted ? new Outcome.Elsewhere() : ofWhole;
+  }
+
+  private @Nullable Outcome answer(@Nullable Authority sender, RequestId id, Command command) {
+    String name = Retries.clientOf(sender, id);
     if (!hasRoomFor(name)) {
       return new Outcome.TooManyClients();
     }
-    Outcome known = recall(name, once.id().sequence());
-    return known == null ? null : answerOf(once.command(), known);
+    Outcome known = recall(name, id.sequence());
+    return known == null ? null : answerOf(command, known);
   }
 
   /** Returns whether a request of this client can be remembered. */

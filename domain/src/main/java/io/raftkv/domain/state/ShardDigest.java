@@ -50,6 +50,7 @@ final class ShardDigest {
       case ShardEntry.ClaimGate(long granted, long until) -> head(6, granted, until);
       case ShardEntry.Loan(long lease, long shard) -> head(8, lease, shard);
       case ShardEntry.KeepsLapsed _ -> head(30);
+      case ShardEntry.RequiresFences _ -> head(31);
       case Claim(UUID id, long home, KeyRanges keys, List<Claim.Share> owed) -> {
         head(7, id.getMostSignificantBits(), id.getLeastSignificantBits(), home)
             .ranges(keys.parts());

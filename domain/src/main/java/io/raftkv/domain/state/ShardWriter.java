@@ -56,6 +56,10 @@ final class ShardWriter {
         territory.keepLapsed();
         yield done(keys.revision());
       }
+      case ShardStep.RequireFences _ -> {
+        territory.requireFences();
+        yield done(keys.revision());
+      }
       case ShardStep.AdoptDirectory _, ShardStep.AmendDirectory _ ->
           throw new IllegalArgumentException("a step about the directory");
     };

@@ -3,6 +3,7 @@ package io.raftkv.domain.state;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.access.AccessRefusal;
+import io.raftkv.domain.access.Authority;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
@@ -268,7 +269,7 @@ public final class StateMachine {
       case Command.Batch batch -> keys.batch(batch);
       case Command.Txn txn -> keys.txn(txn);
       case Command.SetDeadline set -> keys.setDeadline(set);
-      case Command.Once once -> once(once, once.id().client());
+      case Command.Once once -> once(once, null);
       case Command.SentBy sent -> sentBy(sent);
       case Command.ChangeAccess(AccessChange change) -> changeAccess(change, false);
       case Command.Expire expire -> keys.expire(expire);
@@ -324,7 +325,7 @@ public final class StateMachine {
       return new Outcome.Denied(denial);
     }
     return switch (sent.command()) {
-      case Command.Once once -> once(once, Retries.clientOf(sent.authority(), once.id()));
+      case Command.Once once -> once(once, sent.authority());
       case Command.ChangeAccess(AccessChange change) -> changeAccess(change, true);
       case Command other -> apply(other);
     };
@@ -382,14 +383,15 @@ public final class StateMachine {
         : new Outcome.AccessRefused(refusal);
   }
 
-  private Outcome once(Command.Once once, String client) {
-    Outcome known = requests.answer(client, once);
+  private Outcome once(Command.Once once, @Nullable Authority sender) {
+    Outcome known =
+        territory.hasMovedPast(once.fence()) ? ELSEWHERE : requests.answer(sender, once);
     if (known != null) {
       return known;
     }
     Outcome outcome = apply(once.command());
     if (Retries.isFinal(outcome)) {
-      requests.remember(client, once.id().sequence(), outcome);
+      requests.remember(Retries.clientOf(sender, once.id()), once.id().sequence(), outcome);
     }
     return outcome;
   }

@@ -1,6 +1,7 @@
 package io.raftkv.domain.state;
 
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.KeyNeed;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -14,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that a group serves, and in the first group also the table of shards. The apply thread
@@ -29,6 +31,7 @@ public final class Territory {
   private volatile long attempt;
   private long lastId;
   private volatile boolean keepsLapsed;
+  private volatile boolean requiresFences;
 
   Territory(StateHash hash) {
     this.hash = hash;
@@ -95,6 +98,23 @@ public final class Territory {
     }
   }
 
+  /** Returns whether the group refuses a write that has an id and no fence. */
+  public boolean requiresFences() {
+    return requiresFences;
+  }
+
+  void requireFences() {
+    if (!requiresFences) {
+      requiresFences = true;
+      hash.add(ShardDigest.of(new ShardEntry.RequiresFences()));
+    }
+  }
+
+  /** Returns whether a write with this fence may have missed a move of the group. */
+  boolean hasMovedPast(@Nullable Fence fence) {
+    return fence == null ? requiresFences : attempt >= fence.nextAttempt();
+  }
+
   /** Returns when ranges came to this group and left it. */
   public MoveJournal journal() {
     return journal;
@@ -133,6 +153,9 @@ public final class Territory {
     entries.addAll(loans.entries());
     if (keepsLapsed) {
       entries.add(new ShardEntry.KeepsLapsed());
+    }
+    if (requiresFences) {
+      entries.add(new ShardEntry.RequiresFences());
     }
     return entries;
   }
@@ -174,6 +197,7 @@ public final class Territory {
       case ShardEntry.ClaimGate gate -> claims.replace(gate);
       case ShardEntry.Loan loan -> loans.add(loan);
       case ShardEntry.KeepsLapsed _ -> keepLapsed();
+      case ShardEntry.RequiresFences _ -> requireFences();
       case Claim claim -> {
         check(claims.find(claim.id()) == null);
         claims.add(claim);

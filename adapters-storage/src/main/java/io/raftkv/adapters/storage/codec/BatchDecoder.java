@@ -5,6 +5,7 @@ import io.raftkv.domain.access.Authority;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Comparison;
+import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
@@ -77,24 +78,7 @@ public final class BatchDecoder {
         yield checked(() -> new Command.Txn(comparisons, then, otherwise));
       }
       case BatchEncoder.SET_DEADLINE -> new Command.SetDeadline(key(), in.getLong());
-      case BatchEncoder.ONCE -> {
-        String client = new String(bytes(in.get() & 0xFF), StandardCharsets.US_ASCII);
-        long sequence = in.getLong();
-        byte inner = in.get();
-        if (inner == BatchEncoder.ONCE
-            || inner == BatchEncoder.BY
-            || inner == BatchEncoder.CHANGE_ACCESS
-            || inner == BatchEncoder.GRANT_LEASE
-            || inner == BatchEncoder.GRANT_OWNED_LEASE
-            || inner == BatchEncoder.REVOKE_LEASE
-            || inner == BatchEncoder.COMPACT
-            || isInternal(inner)
-            || sequence < 1
-            || !RequestId.isClient(client)) {
-          throw malformed("an invalid request id, or a command that cannot have one");
-        }
-        yield new Command.Once(new RequestId(client, sequence), command(inner));
-      }
+      case BatchEncoder.ONCE, BatchEncoder.FENCED_ONCE -> once(tag);
       case BatchEncoder.BY -> {
         Authority authority = checked(() -> AccessCodec.authority(in));
         byte inner = in.get();
@@ -141,6 +125,37 @@ public final class BatchDecoder {
       case BatchEncoder.LEAP_AHEAD -> checked(() -> new Command.LeapAhead(in.getLong()));
       default -> throw malformed("unknown command " + tag);
     };
+  }
+
+  private Command once(byte tag) throws MalformedBatchException {
+    RequestId id = requestId();
+    Fence fence =
+        tag == BatchEncoder.ONCE
+            ? null
+            : new Fence(in.getLong(), in.get() == 0 ? null : requestId());
+    byte inner = in.get();
+    if (inner == BatchEncoder.ONCE
+        || inner == BatchEncoder.FENCED_ONCE
+        || inner == BatchEncoder.BY
+        || inner == BatchEncoder.CHANGE_ACCESS
+        || inner == BatchEncoder.GRANT_LEASE
+        || inner == BatchEncoder.GRANT_OWNED_LEASE
+        || inner == BatchEncoder.REVOKE_LEASE
+        || inner == BatchEncoder.COMPACT
+        || inner == BatchEncoder.LEAP_AHEAD
+        || isInternal(inner)) {
+      throw malformed("a command that cannot have a request id");
+    }
+    return new Command.Once(id, command(inner), fence);
+  }
+
+  private RequestId requestId() throws MalformedBatchException {
+    String client = new String(bytes(in.get() & 0xFF), StandardCharsets.US_ASCII);
+    long sequence = in.getLong();
+    if (sequence < 1 || !RequestId.isClient(client)) {
+      throw malformed("an invalid request id");
+    }
+    return new RequestId(client, sequence);
   }
 
   private Command grant(byte tag) {

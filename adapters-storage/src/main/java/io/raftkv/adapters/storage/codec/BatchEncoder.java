@@ -3,11 +3,14 @@ package io.raftkv.adapters.storage.codec;
 import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes batches of commands. The package description specifies the format. */
 public final class BatchEncoder {
@@ -35,6 +38,7 @@ public final class BatchEncoder {
   static final byte FOR_SHARDS = 24;
   static final byte FOR_CLAIMS = 25;
   static final byte GRANT_OWNED_LEASE = 34;
+  static final byte FENCED_ONCE = 35;
   static final byte NONE = 0;
   static final byte EXISTS = 1;
   static final byte ABSENT = 2;
@@ -69,7 +73,8 @@ public final class BatchEncoder {
             yield Math.addExact(size, ComparisonCodec.size(txn.comparisons()));
           }
           case Command.SetDeadline set -> size(set.key()) + 8;
-          case Command.Once once -> 1 + once.id().client().length() + 8 + size(once.command());
+          case Command.Once(RequestId id, Command once, Fence fence) ->
+              size(id) + size(fence) + size(once);
           case Command.SentBy by -> AccessCodec.size(by.authority()) + size(by.command());
           case Command.ChangeAccess access -> AccessCodec.size(access.change());
           case Command.Expire expire -> {
@@ -90,6 +95,14 @@ public final class BatchEncoder {
           case Command.OrderedTxn txn -> 4 + BranchesCodec.size(txn.branches());
           case Command.Compact _, Command.LeapAhead _ -> 8;
         };
+  }
+
+  private static int size(RequestId id) {
+    return 1 + id.client().length() + 8;
+  }
+
+  private static int size(@Nullable Fence fence) {
+    return fence == null ? 0 : 9 + (fence.partOf() == null ? 0 : size(fence.partOf()));
   }
 
   private static int size(List<Command.Change> changes) {
@@ -135,11 +148,12 @@ public final class BatchEncoder {
         encode(set.key(), out.put(SET_DEADLINE));
         out.putLong(set.deadlineMillis());
       }
-      case Command.Once once -> {
-        String client = once.id().client();
-        out.put(ONCE).put((byte) client.length());
-        out.put(client.getBytes(StandardCharsets.US_ASCII)).putLong(once.id().sequence());
-        encode(once.command(), out);
+      case Command.Once(RequestId id, Command once, Fence fence) -> {
+        encode(id, out.put(fence == null ? ONCE : FENCED_ONCE));
+        if (fence != null) {
+          encode(fence, out);
+        }
+        encode(once, out);
       }
       case Command.SentBy by -> {
         AccessCodec.encode(by.authority(), out.put(BY));
@@ -166,6 +180,18 @@ public final class BatchEncoder {
           BranchesCodec.encode(txn.branches(), out.put(ORDERED_TXN).putInt(txn.keysAtMost()));
       case Command.Compact(long revision) -> out.put(COMPACT).putLong(revision);
       case Command.LeapAhead(long above) -> out.put(LEAP_AHEAD).putLong(above);
+    }
+  }
+
+  private static void encode(RequestId id, ByteBuffer out) {
+    out.put((byte) id.client().length());
+    out.put(id.client().getBytes(StandardCharsets.US_ASCII)).putLong(id.sequence());
+  }
+
+  private static void encode(Fence fence, ByteBuffer out) {
+    out.putLong(fence.nextAttempt()).put((byte) (fence.partOf() == null ? 0 : 1));
+    if (fence.partOf() != null) {
+      encode(fence.partOf(), out);
     }
   }
 

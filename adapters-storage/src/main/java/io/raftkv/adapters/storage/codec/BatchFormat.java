@@ -1,7 +1,9 @@
 package io.raftkv.adapters.storage.codec;
 
+import io.raftkv.application.port.BatchCodec;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Comparison;
@@ -25,11 +27,17 @@ final class BatchFormat {
   /** The format that also has the commands for which {@link #needsFifth} holds. */
   static final byte FIFTH = 5;
 
-  static final byte NEWEST = FIFTH;
+  /** The format that also has fences, and the steps for them. */
+  static final byte SIXTH = BatchCodec.FENCES_FORMAT;
+
+  static final byte NEWEST = SIXTH;
 
   private BatchFormat() {}
 
   static byte of(CommandBatch batch) {
+    if (batch.commands().stream().anyMatch(BatchFormat::needsSixth)) {
+      return SIXTH;
+    }
     if (batch.commands().stream().anyMatch(BatchFormat::needsFifth)) {
       return FIFTH;
     }
@@ -41,6 +49,16 @@ final class BatchFormat {
       return THIRD;
     }
     return anyNeedsSecond(batch.commands()) ? SECOND : FIRST;
+  }
+
+  private static boolean needsSixth(Command command) {
+    return switch (command) {
+      case Command.ForShards(ShardStep step) -> step instanceof ShardStep.RequireFences;
+      case Command.ForClaims(ClaimStep step) -> step instanceof ClaimStep.Remember;
+      case Command.SentBy by -> needsSixth(by.command());
+      case Command.Once once -> once.fence() != null;
+      default -> false;
+    };
   }
 
   private static boolean needsFifth(Command command) {

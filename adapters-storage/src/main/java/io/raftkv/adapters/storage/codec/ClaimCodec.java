@@ -21,6 +21,7 @@ final class ClaimCodec {
   private static final byte SETTLE = 3;
   private static final byte FORGET = 4;
   private static final byte PAUSE = 5;
+  private static final byte REMEMBER = 6;
 
   private static final byte PUT = 1;
   private static final byte PUT_SAME_VALUE = 2;
@@ -37,18 +38,17 @@ final class ClaimCodec {
         + switch (step) {
           case ClaimStep.Take take -> 24 + RangeCodec.size(take.keys().parts());
           case ClaimStep.Commit(_, var own, var owed, ClaimStep.Answer answer) ->
-              17
-                  + sizeOfEdits(own)
-                  + sizeOfShares(owed)
-                  + (answer == null
-                      ? 0
-                      : DirectoryCodec.size(answer.client())
-                          + 8
-                          + OutcomeCodec.size(answer.outcome()));
+              17 + sizeOfEdits(own) + sizeOfShares(owed) + (answer == null ? 0 : size(answer));
+          case ClaimStep.Remember(var keys, var answer) ->
+              RangeCodec.size(keys.parts()) + size(answer);
           case ClaimStep.Settle settle -> 16 + sizeOfEdits(settle.edits());
           case ClaimStep.Forget _ -> 16;
           case ClaimStep.Pause _ -> 8;
         };
+  }
+
+  private static int size(ClaimStep.Answer answer) {
+    return DirectoryCodec.size(answer.client()) + 8 + OutcomeCodec.size(answer.outcome());
   }
 
   private static int sizeOfShares(List<Claim.Share> shares) {
@@ -86,14 +86,22 @@ final class ClaimCodec {
         putShares(owed, out);
         out.put((byte) (answer == null ? 0 : 1));
         if (answer != null) {
-          DirectoryCodec.put(answer.client(), out);
-          OutcomeCodec.encode(answer.outcome(), out.putLong(answer.sequence()));
+          putAnswer(answer, out);
         }
+      }
+      case ClaimStep.Remember(KeyRanges keys, ClaimStep.Answer answer) -> {
+        RangeCodec.encode(keys.parts(), out.put(REMEMBER));
+        putAnswer(answer, out);
       }
       case ClaimStep.Settle(UUID id, var edits) -> putEdits(edits, putId(id, out.put(SETTLE)));
       case ClaimStep.Forget(UUID id) -> putId(id, out.put(FORGET));
       case ClaimStep.Pause(long millis) -> out.put(PAUSE).putLong(millis);
     }
+  }
+
+  private static void putAnswer(ClaimStep.Answer answer, ByteBuffer out) {
+    DirectoryCodec.put(answer.client(), out);
+    OutcomeCodec.encode(answer.outcome(), out.putLong(answer.sequence()));
   }
 
   private static ByteBuffer putId(UUID id, ByteBuffer out) {
@@ -133,19 +141,17 @@ final class ClaimCodec {
       case TAKE ->
           new ClaimStep.Take(id(in), in.getLong(), new KeyRanges(RangeCodec.decodeAll(in)));
       case COMMIT ->
-          new ClaimStep.Commit(
-              id(in),
-              edits(in),
-              shares(in),
-              in.get() == 0
-                  ? null
-                  : new ClaimStep.Answer(
-                      DirectoryCodec.text(in), in.getLong(), OutcomeCodec.decode(in)));
+          new ClaimStep.Commit(id(in), edits(in), shares(in), in.get() == 0 ? null : answer(in));
+      case REMEMBER -> new ClaimStep.Remember(new KeyRanges(RangeCodec.decodeAll(in)), answer(in));
       case SETTLE -> new ClaimStep.Settle(id(in), edits(in));
       case FORGET -> new ClaimStep.Forget(id(in));
       case PAUSE -> new ClaimStep.Pause(in.getLong());
       default -> throw new IllegalArgumentException("unknown step of a claim " + tag);
     };
+  }
+
+  private static ClaimStep.Answer answer(ByteBuffer in) {
+    return new ClaimStep.Answer(DirectoryCodec.text(in), in.getLong(), OutcomeCodec.decode(in));
   }
 
   private static UUID id(ByteBuffer in) {

@@ -38,6 +38,7 @@ final class ShardCodec {
   private static final byte RENUMBER = 19;
   private static final byte CANCEL = 20;
   private static final byte KEEP_LAPSED = 37;
+  private static final byte REQUIRE_FENCES = 38;
 
   private static final int CONTENT_BYTES = 4 + 5 * Long.BYTES;
 
@@ -69,7 +70,7 @@ final class ShardCodec {
           case ShardStep.AmendDirectory amend -> 8 + size(amend.removed()) + size(amend.added());
           case ShardStep.Lend lend -> 12 + 8 * lend.leases().size();
           case ShardStep.CopyLease _ -> 16;
-          case ShardStep.KeepLapsed _ -> 0;
+          case ShardStep.KeepLapsed _, ShardStep.RequireFences _ -> 0;
           case ShardStep.EndCopies end -> 4 + 16 * end.leases().size();
         };
   }
@@ -144,6 +145,7 @@ final class ShardCodec {
         leases.forEach(out::putLong);
       }
       case ShardStep.KeepLapsed _ -> out.put(KEEP_LAPSED);
+      case ShardStep.RequireFences _ -> out.put(REQUIRE_FENCES);
       case ShardStep.CopyLease(var lease) -> encode(lease, out.put(COPY_LEASE));
       case ShardStep.EndCopies(var leases) -> {
         out.put(END_COPIES).putInt(leases.size());
@@ -228,6 +230,7 @@ final class ShardCodec {
       case CANCEL -> new ShardStep.Cancel(in.getLong(), in.getLong());
       case LEND -> new ShardStep.Lend(in.getLong(), list(in, ByteBuffer::getLong));
       case KEEP_LAPSED -> new ShardStep.KeepLapsed();
+      case REQUIRE_FENCES -> new ShardStep.RequireFences();
       case COPY_LEASE -> new ShardStep.CopyLease(lease(in));
       case END_COPIES -> new ShardStep.EndCopies(list(in, ShardCodec::lease));
       default -> throw new IllegalArgumentException("unknown step of a shard " + tag);

@@ -21,6 +21,7 @@ public final class ShardEntryCodec {
   private static final byte CLAIM = 8;
   private static final byte LOAN = 9;
   private static final byte KEEPS_LAPSED = 30;
+  private static final byte REQUIRES_FENCES = 31;
 
   private ShardEntryCodec() {}
 
@@ -30,7 +31,7 @@ public final class ShardEntryCodec {
         + switch (entry) {
           case ShardEntry.Holding(KeyRanges held, _) -> 8 + RangeCodec.size(held.parts());
           case ShardEntry.LastId _ -> 8;
-          case ShardEntry.KeepsLapsed _ -> 0;
+          case ShardEntry.KeepsLapsed _, ShardEntry.RequiresFences _ -> 0;
           case ShardEntry.Together keys -> 8 + RangeCodec.size(keys.range());
           case ShardEntry.Handover move -> 24 + RangeCodec.size(move.range());
           case ShardEntry.ClaimGate _, ShardEntry.Loan _ -> 16;
@@ -46,6 +47,7 @@ public final class ShardEntryCodec {
           RangeCodec.encode(held.parts(), out.put(HOLDING).putLong(attempt));
       case ShardEntry.LastId(long id) -> out.put(LAST_ID).putLong(id);
       case ShardEntry.KeepsLapsed _ -> out.put(KEEPS_LAPSED);
+      case ShardEntry.RequiresFences _ -> out.put(REQUIRES_FENCES);
       case Shard shard -> {
         out.put(SHARD_WITH_PARTNER)
             .putLong(shard.id())
@@ -82,6 +84,7 @@ public final class ShardEntryCodec {
       }
       case LAST_ID -> new ShardEntry.LastId(in.getLong());
       case KEEPS_LAPSED -> new ShardEntry.KeepsLapsed();
+      case REQUIRES_FENCES -> new ShardEntry.RequiresFences();
       case SHARD, SHARD_WITH_PARTNER -> {
         long id = in.getLong();
         long attempt = in.getLong();

@@ -3,13 +3,14 @@
  * batches; snapshots hold outcomes and the directory.
  *
  * <pre>
- * commandBatch := format:u8 (1 to 5)  proposedAtMillis:i64  count:u32  command*
+ * commandBatch := format:u8 (1 to 6)  proposedAtMillis:i64  count:u32  command*
  * command  := 1 put | 2 delete | 3 batch | 4 setDeadline | 5 expire | 6 once
  *           | 7 by | 8 changeAccess | 9 txn | 10 nameStore   (the number is the command's tag:u8)
  *           | 11 grantLease | 12 revokeLease | 13 endLeases | 14 putLeased   (only in format 2)
  *           | 20 deleteRange | 21 orderedTxn | 22 compact | 23 leapAhead   (only in format 2)
  *           | 24 shardStep   (only in format 4)
  *           | 34 grantLease owner   (only in format 5)
+ *           | 35 fencedOnce   (only in format 6)
  * put      := key value deadlineMillis:i64 precondition
  * delete   := key precondition
  * putLeased := put leaseId:u64
@@ -22,6 +23,8 @@
  * expire   := count:u32 (key revision:i64)*
  * once     := clientLength:u8 client sequence:u64
  *             command (after its tag: 1 to 4, 9, 14, 20 or 21)
+ * fencedOnce := as once, with this before the command: nextAttempt:u64
+ *             (0 | 1 clientLength:u8 client sequence:u64, the request of which it is a part)
  * by       := userId credential directoryRevision:u64  command (after its tag: not 5, 7, 10, 13 or 24)
  * credential := 1 keyId | 2 tokenId epoch:u64 | 3 certificate
  * nameStore := storeId:u64, not 0
@@ -66,10 +69,11 @@
  *           | 17 attempt:u64 key offset:u32 value (append; format 5, like the next three)
  *           | 18 base:u64 count:u32 directoryEntry* count:u32 directoryEntry* (amend the directory)
  *           | 19 shardId:u64 attempt:u64 (renumber) | 20 shardId:u64 attempt:u64 (cancel)
- *           | 37 (keep lapsed keys; format 5)
+ *           | 37 (keep lapsed keys; format 5) | 38 (require fences; format 6)
  * claimStep := 1 id home:u64 count:u32 range* (take)       the command's tag is 25
  *           | 2 id edits shares (0 | 1 client:text sequence:u64 outcome) (commit)
  *           | 3 id edits (settle) | 4 id (forget) | 5 millis:u64 (pause)
+ *           | 6 count:u32 range* client:text sequence:u64 outcome (remember; format 6)
  * shares   := count:u32 (shardId:u64 edits)*
  * edits    := count:u32 (1 key value deadlineMillis:i64 leaseId:u64
  *           | 2 key deadlineMillis:i64 leaseId:u64 (the value stays) | 3 range (delete))*
@@ -118,6 +122,7 @@
  *           | 7 granted:u64 pausedUntilMillis:i64 (the gate of claims)
  *           | 8 id home:u64 count:u32 range* shares (a claim) | 9 leaseId:u64 shardId:u64 (a loan)
  *           | 30 (lapsed keys are kept; snapshots of format 9)
+ *           | 31 (fences are required; snapshots of format 10)
  * namedRole := name:text count:u16 permission*
  * permission := 1 read range | 2 write range | 3 both range
  * user     := id name:text passwordHash:text role scope flags:u8 (1 disabled, 2 loopback only)
@@ -133,7 +138,7 @@
  * <p>A batch has format 2 only if it uses what version 1.0.0 does not know: a command with a tag
  * above 10, or a comparison of a lease. It has format 3 only if it changes named roles or the
  * demand for credentials, or gives a user a root. It has format 4 only if it has a step of a shard
- * or of a claim. It has format 5 only if it grants a lease with an owner.
+ * or of a claim. The grammar marks what needs the formats 5 and 6.
  *
  * <p>All numbers are big-endian. A reader trusts no length: it never allocates more than the bytes
  * that are left to read.

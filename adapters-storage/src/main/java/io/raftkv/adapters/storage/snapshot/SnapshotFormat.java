@@ -13,8 +13,11 @@ final class SnapshotFormat {
   static final int BLOCK_HEADER_BYTES = 13;
   static final int SHA256_BYTES = 32;
 
-  /** The newest version, for states with entries that no earlier version has. */
-  static final int VERSION = 9;
+  /** The newest version, for groups that require fences. */
+  static final int VERSION = 10;
+
+  /** The version for states with owners of leases, and for groups that keep lapsed keys. */
+  static final int VERSION_WITH_OWNERS = 9;
 
   /** The version for states with shards. */
   static final int VERSION_WITH_SHARDS = 8;
@@ -107,7 +110,7 @@ final class SnapshotFormat {
   /** Returns whether a snapshot that begins with these bytes has entries about shards. */
   static boolean hasShards(ByteBuffer start) {
     int version = start.limit() < MAGIC_BYTES + Short.BYTES ? 0 : start.getShort(MAGIC_BYTES);
-    if (version != VERSION) {
+    if (version != VERSION && version != VERSION_WITH_OWNERS) {
       return version == VERSION_WITH_SHARDS;
     }
     int at = HEADER_BYTES + BLOCK_HEADER_BYTES + Long.BYTES + 1; // behind the store's identity

@@ -190,6 +190,7 @@ public final class SnapshotReader {
   private Store store(int version) throws IOException, MalformedSnapshotException {
     return switch (version) {
       case SnapshotFormat.VERSION,
+          SnapshotFormat.VERSION_WITH_OWNERS,
           SnapshotFormat.VERSION_WITH_SHARDS,
           SnapshotFormat.VERSION_WITH_ROLES,
           SnapshotFormat.VERSION_WITH_LEASES -> {

@@ -113,8 +113,11 @@ public final class SnapshotWriter {
 
   /** Returns the least version that has everything in the state, apart from its view. */
   private static int leastVersion(StateSource image) {
-    if (hasOwners(image) || image.shards().contains(new ShardEntry.KeepsLapsed())) {
+    if (image.shards().contains(new ShardEntry.RequiresFences())) {
       return SnapshotFormat.VERSION;
+    }
+    if (hasOwners(image) || image.shards().contains(new ShardEntry.KeepsLapsed())) {
+      return SnapshotFormat.VERSION_WITH_OWNERS;
     }
     if (!image.shards().isEmpty()) {
       return SnapshotFormat.VERSION_WITH_SHARDS;

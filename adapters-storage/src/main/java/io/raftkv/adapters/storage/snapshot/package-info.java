@@ -4,7 +4,7 @@
  * <pre>
  * folder   := snapshot-(applied index, 20 digits).rkv ...
  * snapshot := header block* end
- * header   := "RKVSNP"  version:u16 (3 to 8)  appliedIndex:u64  revision:u64  keys:u64
+ * header   := "RKVSNP"  version:u16 (3 to 10)  appliedIndex:u64  revision:u64  keys:u64
  *             clockMillis:i64  stateHash:u128  createdAtMillis:i64  appliedTerm:u64
  *             crc32c:u32 (over the 72 bytes before)
  * block    := type:u8  length:u32  payloadCrc32c:u32  crc32c:u32 (over the 9 bytes before)  payload
@@ -38,7 +38,8 @@
  * Version 6 is a state that has something that version 1.0.0 does not know: leases, keys of more
  * than 65,535 bytes, outcomes with a number above 15, or a compaction by a command. Version 7 has
  * entries of the directory with a number above 4: named roles, the demand for credentials, or a
- * user with a root. Version 8 has shards. Version 9 has a lease with an owner.
+ * user with a root. Version 8 has shards. Version 9 has a lease with an owner, or keeps lapsed
+ * keys. Version 10 requires fences.
  *
  * <p>A reader checks a block header's checksum before it allocates memory for the payload. In the
  * end it compares the state hash in the header with the hash of the loaded state. So it finds both

@@ -10,7 +10,10 @@ import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -23,6 +26,7 @@ import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.ShardStep;
 import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -124,12 +128,39 @@ final class ShardCodecTest {
     assertEquals(batch, BatchDecoder.decode(bytes.flip()));
   }
 
+  @Test
+  void fencesHaveFixedBytesInTheSixthFormat() throws Exception {
+    Command delete = new Command.Delete(Key.of("q"), Precondition.NONE);
+    RequestId id = new RequestId("c", 2);
+    ClaimStep.Answer answer = new ClaimStep.Answer("c", 2, new Outcome.KeyNotFound());
+    Map<Command, String> golden =
+        Map.of(
+            new Command.Once(id, delete, new Fence(3, null)),
+            "23 0163 0000000000000002 0000000000000003 00 02 000171 00",
+            new Command.Once(id, delete, new Fence(3, new RequestId("d", 4))),
+            "23 0163 0000000000000002 0000000000000003 01 0164 0000000000000004 02 000171 00",
+            new Command.ForShards(new ShardStep.RequireFences()),
+            "18 26",
+            new Command.ForClaims(new ClaimStep.Remember(KeyRanges.NONE, answer)),
+            "19 06 00000000 0163 0000000000000002 07");
+    for (Map.Entry<Command, String> one : golden.entrySet()) {
+      CommandBatch batch = new CommandBatch(8, List.of(one.getKey()));
+      ByteBuffer bytes = ByteBuffer.allocate(BatchEncoder.size(batch));
+      BatchEncoder.encode(batch, bytes);
+      assertEquals(
+          ("06 0000000000000008 00000001" + one.getValue()).replace(" ", ""),
+          HexFormat.of().formatHex(bytes.array()));
+      assertEquals(batch, BatchDecoder.decode(bytes.flip()));
+    }
+  }
+
   static Stream<ShardEntry> entries() {
     return Stream.of(
         new ShardEntry.Holding(KeyRanges.ALL.without(RANGE), 3),
         new ShardEntry.Holding(KeyRanges.NONE, 0),
         new ShardEntry.LastId(4),
         new ShardEntry.KeepsLapsed(),
+        new ShardEntry.RequiresFences(),
         new ShardEntry.Loan(7, 3),
         new ShardEntry.Together(RANGE, 5),
         new ShardEntry.Handover(RANGE, 1, 2, 3),

@@ -207,6 +207,18 @@ final class NewestVersionTest {
   }
 
   @Test
+  void theDemandForFencesSurvivesARestart() throws Exception {
+    apply(new Command.ForShards(new ShardStep.RequireFences()));
+    SnapshotFolder.Stored stored = write();
+    assertEquals(10, version(stored));
+    assertTrue(hasShards(stored));
+    StateMachine restarted = machine();
+    StateLoader loader = restarted.loader();
+    restarted.install(loader, folder.load(stored, loader).view());
+    assertTrue(restarted.territory().requiresFences());
+  }
+
+  @Test
   void oldThingsKeepTheOldVersion() throws IOException {
     apply(
         new Command.Once(

@@ -65,7 +65,7 @@ final class JsonCommands {
         key(key);
         deadline(deadline);
       }
-      case Command.Once(RequestId id, Command once) -> {
+      case Command.Once(RequestId id, Command once, _) -> {
         json.writeStringField("request_client", id.client());
         json.writeNumberField("request_sequence", id.sequence());
         command(once);

@@ -33,6 +33,7 @@ final class ShardText {
       case ShardStep.Cancel _ -> "cancel";
       case ShardStep.Lend _ -> "lend";
       case ShardStep.KeepLapsed _ -> "keep_lapsed";
+      case ShardStep.RequireFences _ -> "require_fences";
       case ShardStep.CopyLease _ -> "copy_lease";
       case ShardStep.EndCopies _ -> "end_copies";
     };
@@ -46,6 +47,7 @@ final class ShardText {
       case ClaimStep.Settle _ -> "settle";
       case ClaimStep.Forget _ -> "forget";
       case ClaimStep.Pause _ -> "pause";
+      case ClaimStep.Remember _ -> "remember";
     };
   }
 
@@ -80,7 +82,7 @@ final class ShardText {
       case ShardStep.Renumber(long id, long attempt) -> "shard=" + id + " attempt=" + attempt;
       case ShardStep.Cancel(long id, long attempt) -> "shard=" + id + " attempt=" + attempt;
       case ShardStep.Lend(long shard, var leases) -> "shard=" + shard + " leases=" + leases.size();
-      case ShardStep.KeepLapsed _ -> "";
+      case ShardStep.KeepLapsed _, ShardStep.RequireFences _ -> "";
       case ShardStep.CopyLease(var lease) -> "lease=" + HexFormat.of().toHexDigits(lease.id());
       case ShardStep.EndCopies(var leases) -> "leases=" + leases.size();
     };
@@ -96,6 +98,8 @@ final class ShardText {
       case ClaimStep.Settle(var id, var edits) -> "txn=" + id + " edits=" + edits.size();
       case ClaimStep.Forget(var id) -> "txn=" + id;
       case ClaimStep.Pause(long millis) -> "ms=" + millis;
+      case ClaimStep.Remember(_, var answer) ->
+          "request=" + Quoted.line(answer.client()) + "/" + answer.sequence();
     };
   }
 

@@ -97,7 +97,7 @@ final class TextRecords implements DumpSink {
           "delete " + key(key) + condition(condition);
       case Command.SetDeadline(Key key, long deadline) ->
           "set_deadline " + key(key) + " deadline=" + deadline(deadline);
-      case Command.Once(RequestId id, Command once) ->
+      case Command.Once(RequestId id, Command once, _) ->
           "request=" + id.client() + "/" + id.sequence() + " " + command(once);
       case Command.SentBy(Authority authority, Command by) ->
           "user=" + authority.actor().userId() + " " + command(by);
