@@ -512,7 +512,8 @@ spec:
                 replaceAfter:
                   description: >-
                     How long a machine may fail to confirm the end of a deleted pod. The operator then deletes that
-                    node's claim, although the data may be sound. With 0s it never does.
+                    node's claim, although the data may be sound. With 0s it never does. Nor does it with 10m,
+                    which an earlier release stored as its default; write 600s for ten minutes.
                   type: string
                   default: '0s'
                   maxLength: 32

@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Toleration;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,19 @@ public record ClusterSpec(
 
   /** The folder at which the pods mount the claim for backups. */
   public static final String BACKUP_FOLDER = "/backups";
+
+  /** The default of an earlier release, which the API server has stored in its resources. */
+  private static final String STORED_DEFAULT = "10m";
+
+  /** Returns whether {@code replaceAfter} has a value that nobody may have chosen. */
+  public boolean hasStoredDefault() {
+    return STORED_DEFAULT.equals(replaceAfter);
+  }
+
+  /** Returns the time after which the user gives up the volume on a silent machine; 0 if never. */
+  public Duration silenceLimit() {
+    return hasStoredDefault() ? Duration.ZERO : Durations.parse(replaceAfter);
+  }
 
   /** Returns this spec with other settings of TLS. */
   public ClusterSpec withTls(Tls other) {

@@ -190,7 +190,16 @@ record Report(Situation situation, Step step, boolean serves, List<Problem> othe
             + "; if its data are lost for good, annotate the pod with "
             + Names.REPLACE
             + "=true"
+            + ignoredDefault(node)
         : node.describe();
+  }
+
+  private String ignoredDefault(Node node) {
+    return situation.spec().hasStoredDefault()
+            && Objects.requireNonNull(node.problem()).kind() == Problem.Kind.UNREACHABLE
+        ? "; spec.replaceAfter is ignored, since 10m was once its default: set it to 600s to give up"
+            + " the volumes of silent machines after that time"
+        : "";
   }
 
   /** Returns whether the node was sound, and has been removed on purpose. */

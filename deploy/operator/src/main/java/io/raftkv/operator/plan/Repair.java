@@ -1,6 +1,5 @@
 package io.raftkv.operator.plan;
 
-import io.raftkv.operator.api.Durations;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -222,7 +221,7 @@ final class Repair {
 
   /** Returns whether the node has not answered for the time that the user has set. */
   private boolean isSilentForTooLong(Node node, Problem problem) {
-    Duration wait = Durations.parse(situation.spec().replaceAfter());
+    Duration wait = situation.spec().silenceLimit();
     // The wait begins anew after an outage of the whole cluster, since machines return at different
     // times.
     return !wait.isZero()

@@ -25,6 +25,8 @@ final class ReportTest {
 
   private List<Condition> conditions = List.of();
   private Ledger.@Nullable Departure departure;
+  private String spec = "";
+  private boolean isMember;
 
   /** Returns the condition Degraded of one node that got its problem at {@link #NOW}. */
   private String degraded(int seconds, boolean serves, Problem.Kind kind) {
@@ -35,7 +37,7 @@ final class ReportTest {
             "store-0",
             Node.Claim.BOUND,
             new Node.Pod(SHAPE, Node.Phase.ACTIVE, true, NOW, Node.Wish.NONE),
-            false,
+            isMember,
             kind.because("the cause"));
     Ledger ledger =
         new Ledger(
@@ -47,7 +49,7 @@ final class ReportTest {
             "");
     Situation situation =
         new Situation(
-            Specs.cluster(""),
+            Specs.cluster(spec),
             SHAPE,
             null,
             ledger,
@@ -81,5 +83,13 @@ final class ReportTest {
   void aNodeThatWasRemovedOnPurposeIsNotDamaged() {
     departure = new Ledger.Departure(0, Ledger.Cause.SURPLUS);
     assertEquals("Healthy: nothing is wrong", degraded(0, true, Problem.Kind.DAMAGED));
+  }
+
+  @Test
+  void saysHowToAskForAReplacementIfTheSpecHasTheFormerDefault() {
+    isMember = true;
+    assertFalse(degraded(20, true, Problem.Kind.UNREACHABLE).contains("replaceAfter"));
+    spec = "replaceAfter: 10m";
+    assertTrue(degraded(20, true, Problem.Kind.UNREACHABLE).contains("set it to 600s"));
   }
 }

@@ -174,11 +174,12 @@ final class PlannerTest {
     World world = formed(3);
     world.server("t1-1").machineLost = true;
     world.server("t1-1").running = false;
-    for (String patient : List.of("", "replaceAfter: 0s", "replaceAfter: 4h")) {
+    for (String patient :
+        List.of("", "replaceAfter: 0s", "replaceAfter: 4h", "replaceAfter: 10m")) {
       world.edit(patient);
       assertActions(world, "");
     }
-    assertRests(world.edit("replaceAfter: 10m"));
+    assertRests(world.edit("replaceAfter: 600s"));
     assertActions(
         world, "stop t1-1, remove t1-1, abandon t1-1, discard t1-1, claim t1-1, start t1-1");
   }
