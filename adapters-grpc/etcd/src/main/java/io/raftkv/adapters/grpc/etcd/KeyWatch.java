@@ -303,26 +303,30 @@ final class KeyWatch implements Watcher {
     if (collected.isEmpty()) {
       return;
     }
-    ResponseHeader header = heads().at(collectedTo);
     int from = 0;
     long bytes = 0;
     for (int i = 0; request.getFragment() && i < collected.size(); i++) {
       int size = collected.get(i).getSerializedSize();
       if (i > from && bytes + size >= WHOLE_BYTES_MAX) {
-        sendEvents(response(header).setFragment(true), from, i);
+        sendEvents(from, i);
         from = i;
         bytes = 0;
       }
       bytes += size;
     }
-    sendEvents(response(header), from, collected.size());
+    sendEvents(from, collected.size());
     collected.clear();
     stream.collect(-collectedBytes);
     collectedBytes = 0;
   }
 
-  private void sendEvents(WatchResponse.Builder response, int from, int to) {
-    stream.send(this, response.addAllEvents(collected.subList(from, to)).build(), collectedTo);
+  private void sendEvents(int from, int to) {
+    WatchResponse.Builder response =
+        WatchResponse.newBuilder()
+            .setWatchId(id)
+            .setFragment(to < collected.size())
+            .addAllEvents(collected.subList(from, to));
+    stream.sendEvents(this, response, collectedTo);
   }
 
   private void sendEnd(WatchResponse response) {

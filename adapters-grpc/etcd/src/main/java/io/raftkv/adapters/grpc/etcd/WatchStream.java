@@ -49,6 +49,7 @@ final class WatchStream implements StreamObserver<WatchRequest> {
   private int unreadReplies;
   private boolean wantsRequest = true;
   private long nextId;
+  private long newestHeader; // the greatest of our revisions in the headers of this stream
   private boolean halfClosed;
   private boolean ended;
 
@@ -235,8 +236,22 @@ final class WatchStream implements StreamObserver<WatchRequest> {
     }
   }
 
+  /**
+   * Sends events up to the revision. The header has that revision, unless an earlier header of the
+   * stream had a higher one. It goes no higher than needed, since some clients resume after it.
+   */
+  synchronized void sendEvents(KeyWatch watch, WatchResponse.Builder events, long revision) {
+    Heads group = watch.heads();
+    // The earlier header may have been that of another shard.
+    long earlier = newestHeader > revision ? Math.min(newestHeader, group.ownWrites().last()) : 0;
+    send(watch, events.setHeader(group.at(Math.max(revision, earlier))).build(), revision);
+  }
+
   private void send(WatchResponse response) {
     if (!ended) {
+      long revision = Heads.ours(response.getHeader().getRevision());
+      newestHeader = Math.max(newestHeader, revision);
+      progress.sent(revision);
       client.onNext(response);
     }
   }

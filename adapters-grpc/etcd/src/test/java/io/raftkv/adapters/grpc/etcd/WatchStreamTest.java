@@ -138,13 +138,32 @@ final class WatchStreamTest {
     checkOrder();
   }
 
+  /** Some clients resume after the header of a response with events. */
+  @Test
+  void theHeaderIsNotAheadOfEventsThatWereWrittenAfterTheCreation() {
+    create(watch(1, "a"));
+    client.await("the creation", 1, () -> count(WatchResponse::getCreated) == 1);
+    put("a", 40_000);
+    put("a", 40_000);
+    put("z", 1);
+    client.await("the events", ALL, () -> client.responses().size() == 3);
+    assertEquals(
+        List.of(1L, 2L, 3L),
+        client.responses().stream().map(one -> one.getHeader().getRevision()).toList());
+  }
+
   /** Follows the responses as a client does, which resumes each watch after one revision. */
   private void checkOrder() {
     Map<Long, Long> positions = new HashMap<>();
     long newest = 0;
+    long header = 0;
     for (WatchResponse response : client.responses()) {
       long id = response.getWatchId();
       long at = response.getHeader().getRevision();
+      if (!response.getCreated() && !response.getCanceled()) { // these are concurrent with events
+        assertTrue(at >= header, "the header " + at + " follows " + header);
+      }
+      header = Math.max(header, at);
       if (response.getCreated()) {
         long start = Objects.requireNonNull(created.get(id)).getStartRevision();
         positions.put(id, start == 0 ? at : start - 1);

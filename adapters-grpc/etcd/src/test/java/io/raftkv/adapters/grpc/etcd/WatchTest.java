@@ -164,7 +164,9 @@ final class WatchTest {
             .setRangeEnd(bytes("z"))
             .setStartRevision(2));
     assertTrue(next().getCreated());
-    assertEquals("PUT a, PUT b", events(next()));
+    WatchResponse first = next();
+    assertEquals("PUT a, PUT b", events(first));
+    assertEquals(5, first.getHeader().getRevision(), "that of the created response");
     WatchResponse last = next();
     assertEquals("PUT c, PUT d", events(last));
     assertEquals(5, last.getHeader().getRevision());
