@@ -75,7 +75,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
         .setAppliedIndex(leadership.appliedIndex())
         .setLastLogIndex(leadership.lastLogIndex())
         .setSnapshotIndex(leadership.snapshotIndex())
-        .setRevision(store.revision())
+        .setRevision(Math.max(0, store.revision())) // an unknown revision is left out
         .setKeys(store.keyCount())
         .setStateHash(showsHash ? store.stateHash() : "")
         .setNotReady(notReady == null ? "" : notReady.code())

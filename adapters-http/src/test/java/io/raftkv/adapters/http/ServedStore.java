@@ -78,6 +78,8 @@ public final class ServedStore implements AutoCloseable {
   private final LiveStore live;
   private final UseCases served;
   public volatile @Nullable NodeCondition condition;
+  public volatile boolean hasCaughtUp = true;
+  public volatile CompletableFuture<Boolean> readable = CompletableFuture.completedFuture(true);
   public volatile NodeStatus status =
       new NodeStatus("standalone", "standalone", "127.0.0.1:8080", null);
 
@@ -247,6 +249,16 @@ public final class ServedStore implements AutoCloseable {
     @Override
     public @Nullable NodeCondition condition() {
       return condition;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> whenReadable() {
+      return readable;
+    }
+
+    @Override
+    public boolean hasCaughtUp() {
+      return hasCaughtUp;
     }
 
     @Override

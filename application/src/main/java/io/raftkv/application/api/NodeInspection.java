@@ -33,6 +33,19 @@ public interface NodeInspection {
     return CompletableFuture.completedFuture(null);
   }
 
+  /**
+   * Returns a future that completes once the state has all that the node has shown or acknowledged,
+   * as for a stale read. Its result is false if the node has given up waiting for that.
+   */
+  default CompletableFuture<Boolean> whenReadable() {
+    return CompletableFuture.completedFuture(true);
+  }
+
+  /** Returns whether the node has caught up since its start. Its revision only rises from then. */
+  default boolean hasCaughtUp() {
+    return true;
+  }
+
   /** Returns the node's counters and sizes. */
   StoreStatistics statistics();
 }

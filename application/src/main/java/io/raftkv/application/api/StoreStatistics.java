@@ -19,6 +19,24 @@ public record StoreStatistics(
     long appliedIndex,
     String stateHash,
     Cache cache) {
+  /** Stands for the revision while the node could only name a lower one than it has shown. */
+  public static final long UNKNOWN_REVISION = -1;
+
+  /** Returns the same statistics with the unknown revision. */
+  public StoreStatistics withoutRevision() {
+    return new StoreStatistics(
+        gets,
+        puts,
+        deletes,
+        keyCount,
+        memoryBytes,
+        quotaBytes,
+        UNKNOWN_REVISION,
+        appliedIndex,
+        stateHash,
+        cache);
+  }
+
   /** Returns the same statistics of a store with this many more keys. */
   public StoreStatistics withMoreKeys(long keys) {
     return new StoreStatistics(

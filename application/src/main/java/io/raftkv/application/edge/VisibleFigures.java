@@ -18,6 +18,7 @@ import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Shard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * they tell what other users do. Other callers see all figures.
  */
 public final class VisibleFigures {
+  /** The longest wait for the revision. Operators need the other figures without a quorum, too. */
+  private static final long WAIT_MILLIS = 500;
+
   private final Tenancy tenancy;
   private final AccessControl access;
 
@@ -56,13 +60,22 @@ public final class VisibleFigures {
     return new Memory(bytes, quota == 0 ? all.quotaBytes() : quota);
   }
 
-  /** Returns the statistics. A tenant's keys and revision are 0 while nobody can read them. */
+  /**
+   * Returns the statistics. The revision is unknown until the node has caught up after its start. A
+   * tenant's revision is unknown, and its keys are 0, while nobody can read them.
+   */
   public CompletableFuture<StoreStatistics> statistics(NodeInspection node, Shards shards) {
-    StoreStatistics all = node.statistics();
     if (!tenancy.isTenant()) {
-      return CompletableFuture.completedFuture(all);
+      return node.whenReadable()
+          .copy()
+          .completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS)
+          .thenApply(
+              isReadable ->
+                  isReadable || node.hasCaughtUp()
+                      ? node.statistics()
+                      : node.statistics().withoutRevision());
     }
-    Memory memory = memory(all, shards);
+    Memory memory = memory(node.statistics(), shards);
     return access
         .store(tenancy.caller())
         .scan(new PageQuery(List.of(KeyRange.ALL), 0, false, 1, 1, ReadConsistency.STALE, true))
@@ -70,7 +83,7 @@ public final class VisibleFigures {
             reply ->
                 reply instanceof PageReply.Page page
                     ? statistics(page.total(), page.currentRevision(), memory)
-                    : statistics(0, 0, memory));
+                    : statistics(0, StoreStatistics.UNKNOWN_REVISION, memory));
   }
 
   private static StoreStatistics statistics(long keys, long revision, Memory memory) {

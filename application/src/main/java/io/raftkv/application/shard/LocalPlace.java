@@ -72,8 +72,7 @@ record LocalPlace(ShardGroups groups, long id, Group group) implements Place {
     boolean wasBehind = isBehind(sender);
     return new LeaseCopies(groups)
         .lend(this, call.leases(), () -> propose(sender, call, nextAttempt), call::failed)
-        .thenApply(
-            reply -> groups.distant().shown().note(id, new Visit.Request(sender, call), reply))
+        .thenApply(reply -> groups.distant().shown().noteLocal(id, reply))
         .thenApply(
             reply ->
                 hasLeft(reply.refusal())

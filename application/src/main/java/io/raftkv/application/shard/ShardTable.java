@@ -4,6 +4,7 @@ import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Shards;
+import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.shard.Orders.Order;
@@ -61,7 +62,7 @@ public final class ShardTable implements Shards {
             0,
             ShardedStatistics.servedKeys(groups.first()),
             groups.first().stateMachine().bytes(),
-            groups.first().stateMachine().view().revision(),
+            revision(groups.first()),
             first.leaderId(),
             all,
             new Detail(
@@ -90,7 +91,10 @@ public final class ShardTable implements Shards {
         shard.sinceMillis(),
         own != null && isHere ? ShardedStatistics.servedKeys(own) : now.keys(),
         own != null && isHere ? own.stateMachine().bytes() : now.bytes(),
-        own != null && isHere ? own.stateMachine().view().revision() : now.revision(),
+        groups
+            .distant()
+            .shown()
+            .listed(shard.id(), own != null && isHere ? revision(own) : revision(now)),
         now.leaderId(),
         List.copyOf(shard.replicas().keySet()),
         new Detail(
@@ -100,6 +104,17 @@ public final class ShardTable implements Shards {
             Math.max(0, wanted - working),
             now.load(),
             layout.quotaOf(shard)));
+  }
+
+  /** Returns the revision, unless the replica may still be behind its state before the start. */
+  private static long revision(Group own) {
+    return own.readGate().hasCaughtUp()
+        ? own.stateMachine().view().revision()
+        : StoreStatistics.UNKNOWN_REVISION;
+  }
+
+  private static long revision(Description reported) {
+    return reported.leaderId() == null ? StoreStatistics.UNKNOWN_REVISION : reported.revision();
   }
 
   @Override

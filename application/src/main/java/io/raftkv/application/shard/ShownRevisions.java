@@ -6,6 +6,7 @@ import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
+import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.visit.Sender;
@@ -24,10 +25,11 @@ import java.util.function.LongPredicate;
 /**
  * The greatest revision of each shard that this node has shown or acknowledged. Stale reads of a
  * shard may go to any of its replicas, and one of those may be behind the one that answered before.
- * Such a read is repeated as a linearizable one. Thread-safe; does not block.
+ * Such a read is repeated as a linearizable one. After a reply that names no revision, the next
+ * read is linearizable from the start. Thread-safe; does not block.
  */
 final class ShownRevisions {
-  private static final long NONE = -1;
+  private static final long NONE = StoreStatistics.UNKNOWN_REVISION;
 
   private final Map<Long, Shown> byShard = new ConcurrentHashMap<>();
   private final LongPredicate exists;
@@ -36,8 +38,17 @@ final class ShownRevisions {
   private static final class Shown {
     private final AtomicLong revision = new AtomicLong(NONE);
 
-    /** Whether the revision also covers what the node showed before its last start. */
-    private volatile boolean isComplete;
+    /** The greatest revision in a list of the shards. */
+    private final AtomicLong listed = new AtomicLong(NONE);
+
+    /** The number of replies that have shown a state of the shard without its revision. */
+    private final AtomicLong undated = new AtomicLong();
+
+    /**
+     * The number of those replies that the revision covers. It is negative until the revision
+     * covers what the node showed before its last start.
+     */
+    private final AtomicLong covered = new AtomicLong(-1);
 
     void raise(long shown) {
       if (shown > revision.get()) {
@@ -67,9 +78,11 @@ final class ShownRevisions {
     }
     Shown shown = of(place.id());
     // The barrier of a replica on this node covers the time before the start by itself.
-    boolean isLocal = place instanceof LocalPlace;
-    if (call.consistency() == ReadConsistency.LINEARIZABLE || !(isLocal || shown.isComplete)) {
-      return place.read(sender, linearizable(call)).thenApply(reply -> pass(shown, reply));
+    long undated = shown.undated.get();
+    boolean isCovered =
+        shown.covered.get() >= undated || (undated == 0 && place instanceof LocalPlace);
+    if (call.consistency() == ReadConsistency.LINEARIZABLE || !isCovered) {
+      return place.read(sender, linearizable(call)).thenApply(reply -> pass(shown, reply, undated));
     }
     long least = shown.revision.get();
     return place
@@ -78,34 +91,83 @@ final class ShownRevisions {
             reply -> {
               long revision = revisionOf(reply);
               return revision == NONE || revision >= least
-                  ? CompletableFuture.completedFuture(pass(shown, reply))
+                  ? CompletableFuture.completedFuture(pass(shown, reply, undated))
                   : read(place, sender, linearizable(call));
             });
   }
 
-  private static VisitReply pass(Shown shown, VisitReply reply) {
+  private static VisitReply pass(Shown shown, VisitReply reply, long undated) {
     long revision = revisionOf(reply);
     if (revision != NONE) {
       shown.raise(revision);
-      shown.isComplete = true;
+      if (undated > shown.covered.get()) {
+        shown.covered.accumulateAndGet(undated, Math::max);
+      }
     }
     return reply;
   }
 
-  /** Notes the group's reply if it acknowledges a write, and returns the reply. */
+  /** Notes that a client learns of this revision of the shard. */
+  void raise(long shard, long revision) {
+    if (shard != 0) {
+      of(shard).raise(revision);
+    }
+  }
+
+  /**
+   * Returns the revision for a list of the shards, which never goes back.
+   *
+   * @param reported the revision of a replica that has caught up, or the unknown revision
+   */
+  long listed(long shard, long reported) {
+    Shown shown = of(shard);
+    return reported == NONE && shown.listed.get() == NONE
+        ? NONE
+        : shown.listed.accumulateAndGet(Math.max(reported, shown.revision.get()), Math::max);
+  }
+
+  /** Notes the reply of this node's replica to a write, and returns the reply. */
+  VisitReply noteLocal(long shard, VisitReply reply) {
+    raise(shard, revisionOf(reply));
+    return reply;
+  }
+
+  /** Notes another node's reply if a client may learn the shard's state from it. */
   VisitReply note(long shard, Visit.Question question, VisitReply reply) {
     switch (question) {
-      case Visit.Request request when request.call() instanceof StoreCall.Write ->
-          of(shard).raise(revisionOf(reply));
+      case Visit.Request request when request.call() instanceof StoreCall.Write -> {
+        raise(shard, revisionOf(reply));
+        if (reply.failure() instanceof WriteReply.Applied(Outcome outcome) && isUndated(outcome)) {
+          of(shard).undated.incrementAndGet();
+        }
+      }
       case Visit.Step(Command.ForClaims(ClaimStep.Commit _)),
           Visit.Step(Command.ForClaims(ClaimStep.Settle _)) -> {
         if (reply.failure() instanceof WriteReply.Applied(Outcome.ShardStepDone done)) {
-          of(shard).raise(done.number());
+          raise(shard, done.number());
         }
       }
-      default -> {}
+      default -> {
+        if (isUndated(reply)) {
+          of(shard).undated.incrementAndGet();
+        }
+      }
     }
     return reply;
+  }
+
+  /** Returns whether the outcome tells about a key, but not at which revision of the shard. */
+  private static boolean isUndated(Outcome outcome) {
+    return outcome instanceof Outcome.KeyNotFound || outcome instanceof Outcome.PreconditionFailed;
+  }
+
+  private static boolean isUndated(VisitReply reply) {
+    return switch (reply) {
+      case VisitReply.CopyEnded _, VisitReply.Claimed _ -> true;
+      case VisitReply.Keys leased -> leased.refusal() == null;
+      case VisitReply.Recalled recalled -> recalled.outcome() != null;
+      default -> false;
+    };
   }
 
   /** Returns the same read as a linearizable one. */

@@ -141,6 +141,9 @@ final class WatchedStay implements Feed.Reader, ReplicaSearch.Seeker {
       case Note.Began(long revision, KeyRanges held) -> {
         search.found();
         isFed = true;
+        if (position == NOW) { // any other start is the client's own figure
+          show(revision);
+        }
         position = revision;
         firstHeld = held;
         askProgress();
@@ -225,10 +228,16 @@ final class WatchedStay implements Feed.Reader, ReplicaSearch.Seeker {
 
   private void reach(long revision) {
     isUnproven = false;
+    show(revision);
     if (revision > position) {
       position = revision;
       told = 0;
     }
+  }
+
+  /** Keeps later stale reads of this node from showing less than the watch. */
+  private void show(long revision) {
+    whole.groups.distant().shown().raise(group, revision);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.port.ReadBarrier;
@@ -261,6 +262,16 @@ final class NodeState implements NodeInspection {
   @Override
   public CompletableFuture<@Nullable Refusal> whenCaughtUp() {
     return readGate.whenCaughtUp().<@Nullable Refusal>thenApply(ReadBarrier.Reached::refusal);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> whenReadable() {
+    return readGate.whenReadable(ReadConsistency.STALE).thenApply(now -> now.refusal() == null);
+  }
+
+  @Override
+  public boolean hasCaughtUp() {
+    return readGate.hasCaughtUp();
   }
 
   @Override

@@ -205,7 +205,16 @@ final class FailoverIT {
         node.kill();
       }
       for (int i = 0; i < 3; i++) {
-        cluster.nodes().get((first + 2 * i) % 3).restart();
+        ClusterNode node = cluster.nodes().get((first + 2 * i) % 3);
+        node.restart();
+        if (first == 0 && i == 0) {
+          Fields alone =
+              Await.value(
+                  ClusterProcesses.AGREEMENT,
+                  "the statistics of " + node,
+                  () -> node.client().get("/stats").json());
+          assertTrue(alone.has("applied_index") && !alone.has("revision"), alone.toString());
+        }
       }
       cluster.awaitReady(cluster.nodes());
     }

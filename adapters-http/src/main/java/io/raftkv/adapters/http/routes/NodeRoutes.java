@@ -145,12 +145,21 @@ final class NodeRoutes {
             writeRaft(json, leadership);
             json.writeEndObject();
           }
-          json.writeNumberField("revision", statistics.revision());
+          writeRevision(json, statistics.revision());
           json.writeNumberField("applied_index", statistics.appliedIndex());
           if (call.reachesAllKeys()) { // it would help to guess hidden values
             json.writeStringField("state_hash", statistics.stateHash());
           }
         });
+  }
+
+  /** Writes a revision that may be unknown. */
+  static void writeRevision(JsonGenerator json, long revision) throws IOException {
+    if (revision == StoreStatistics.UNKNOWN_REVISION) {
+      json.writeNullField("revision");
+    } else {
+      json.writeNumberField("revision", revision);
+    }
   }
 
   private static void writeCounts(JsonGenerator json, StoreStatistics statistics)

@@ -103,7 +103,7 @@ final class ShardRoutes {
     }
     json.writeNumberField("keys", shard.keys());
     json.writeNumberField("memory_bytes", shard.memoryBytes());
-    json.writeNumberField("revision", shard.revision());
+    NodeRoutes.writeRevision(json, shard.revision());
     json.writeStringField("leader_id", shard.leader() == null ? "" : shard.leader());
     writeNames(json, "nodes", shard.nodes());
     Shards.Detail detail = shard.detail();

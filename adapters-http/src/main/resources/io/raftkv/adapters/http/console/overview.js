@@ -92,7 +92,7 @@ class Facts {
     if (own?.quota_bytes) { // older servers do not tell it, and a user with a root gets 0
       refill(this.#numbers.memory, `${bytes(own.size_bytes)} of ${bytes(own.quota_bytes)}`);
     }
-    refill(this.#numbers.revision, count(stats.revision));
+    refill(this.#numbers.revision, stats.revision === null ? 'unknown' : count(stats.revision));
     refill(this.#numbers.leader, leadership.leader_id || 'none');
     refill(this.#numbers.term, count(leadership.term));
     refill(this.#numbers.changes, count(leadership.leadership_changes));

@@ -16,6 +16,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.AppendReply;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -156,6 +157,18 @@ final class ClusterRoutesTest extends HttpTestCase {
                     + "\"leader_id\":\"n2\"},"),
         response.text());
     assertTrue(json(response).has("state_hash"));
+  }
+
+  @Test
+  void statisticsHaveNoRevisionUntilTheNodeHasCaughtUp() throws IOException {
+    server.hasCaughtUp = false;
+    server.readable = new CompletableFuture<>();
+    var statistics = json(get("/stats"));
+    assertTrue(statistics.path("revision").isNull());
+    assertTrue(statistics.path("applied_index").isNumber());
+    server.hasCaughtUp = true;
+    server.readable = CompletableFuture.completedFuture(false);
+    assertTrue(json(get("/stats")).path("revision").isNumber(), "the node is only slow");
   }
 
   @Test
