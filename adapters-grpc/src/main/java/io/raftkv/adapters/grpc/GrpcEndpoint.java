@@ -85,7 +85,6 @@ public final class GrpcEndpoint {
    * @param scans runs work that takes long, so that other calls of the connection need not wait
    * @throws IOException if the address cannot be bound
    */
-  @SuppressWarnings("deprecation") // some tools still use the older reflection
   public static GrpcEndpoint start(
       GrpcOptions options, UseCases useCases, GrpcObserver observer, Executor scans)
       throws IOException {
@@ -94,6 +93,8 @@ public final class GrpcEndpoint {
     RoutingTable routes = new RoutingTable(useCases.cluster(), useCases.shards());
     InetSocketAddress address = address(options);
     ServerSockets sockets = new ServerSockets("raftkv-grpc", options.maxConnections());
+    RequestMemory requests =
+        new RequestMemory(useCases.requests(), RequestMemory.READ_TIMEOUT, Answer::error);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address)
             .directExecutor() // no call blocks
@@ -106,23 +107,14 @@ public final class GrpcEndpoint {
             .permitKeepAliveTime(PINGS_LEAST_APART.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
             .intercept(new CallMemory(useCases.answers(), sockets, Answer::error))
+            .addStreamTracerFactory(requests)
+            .intercept(requests)
             .intercept(routes)
             .intercept(streams)
             .intercept(new CallGate(useCases.entrance()))
             // The last interceptor is called first.
             .intercept(new CallMeter(observer, useCases.slow(), MethodRules::isLasting));
-    for (BindableService service :
-        List.of(
-            new KvStoreService(useCases, scans, options),
-            new KvService(useCases, scans, options, routes),
-            new LeaseService(),
-            new LockService(new LockMessages(options.maxKeyBytes())),
-            new ElectionService(new LockMessages(options.maxKeyBytes())),
-            new ClusterService(useCases),
-            new AccessService(useCases, scans, options.maxKeyBytes()),
-            health.getHealthService(),
-            ProtoReflectionServiceV1.newInstance(),
-            io.grpc.protobuf.services.ProtoReflectionService.newInstance())) {
+    for (BindableService service : services(options, useCases, scans, routes, health)) {
       builder.addService(ReadableRequests.of(service));
     }
     secure(builder, options.tls());
@@ -140,6 +132,26 @@ public final class GrpcEndpoint {
           e);
     }
     return endpoint;
+  }
+
+  @SuppressWarnings("deprecation") // some tools still use the older reflection
+  private static List<BindableService> services(
+      GrpcOptions options,
+      UseCases useCases,
+      Executor scans,
+      RoutingTable routes,
+      HealthStatusManager health) {
+    return List.of(
+        new KvStoreService(useCases, scans, options),
+        new KvService(useCases, scans, options, routes),
+        new LeaseService(),
+        new LockService(new LockMessages(options.maxKeyBytes())),
+        new ElectionService(new LockMessages(options.maxKeyBytes())),
+        new ClusterService(useCases),
+        new AccessService(useCases, scans, options.maxKeyBytes()),
+        health.getHealthService(),
+        ProtoReflectionServiceV1.newInstance(),
+        io.grpc.protobuf.services.ProtoReflectionService.newInstance());
   }
 
   private static void secure(NettyServerBuilder builder, @Nullable GrpcTls tls) {

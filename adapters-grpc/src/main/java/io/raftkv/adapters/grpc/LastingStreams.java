@@ -1,13 +1,11 @@
 package io.raftkv.adapters.grpc;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
@@ -22,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class LastingStreams implements ServerInterceptor {
   private static final Problem STOPPING = Problems.of(Refusal.SHUTTING_DOWN);
 
-  private final Set<Stream<?, ?>> open = ConcurrentHashMap.newKeySet();
+  private final Set<EndableCall<?, ?>> open = ConcurrentHashMap.newKeySet();
   private volatile boolean stopping;
 
   @Override
@@ -34,7 +32,7 @@ final class LastingStreams implements ServerInterceptor {
             || MethodRules.isConversation(method.getFullMethodName()))) {
       return next.startCall(call, headers);
     }
-    Stream<Q, R> stream = new Stream<>(call);
+    EndableCall<Q, R> stream = new EndableCall<>(call);
     open.add(stream);
     ServerCall.Listener<Q> listener =
         new SimpleForwardingServerCallListener<>(next.startCall(stream, headers)) {
@@ -51,7 +49,7 @@ final class LastingStreams implements ServerInterceptor {
           }
         };
     if (stopping) {
-      stream.end();
+      end(stream);
     }
     return listener;
   }
@@ -59,43 +57,10 @@ final class LastingStreams implements ServerInterceptor {
   /** Ends the open streams, and all streams that are opened later. */
   void end() {
     stopping = true;
-    open.forEach(Stream::end);
+    open.forEach(stream -> end(stream));
   }
 
-  /** A stream that the server can end without its handler. */
-  private static final class Stream<Q, R> extends SimpleForwardingServerCall<Q, R> {
-    private boolean ended; // guarded by this
-
-    Stream(ServerCall<Q, R> call) {
-      super(call);
-    }
-
-    synchronized void end() {
-      if (!ended) {
-        close(Statuses.of(STOPPING), Statuses.trailers(STOPPING));
-      }
-    }
-
-    @Override
-    public synchronized void sendHeaders(Metadata headers) {
-      if (!ended) {
-        super.sendHeaders(headers);
-      }
-    }
-
-    @Override
-    public synchronized void sendMessage(R message) {
-      if (!ended) {
-        super.sendMessage(message);
-      }
-    }
-
-    @Override
-    public synchronized void close(Status status, Metadata trailers) {
-      if (!ended) {
-        ended = true;
-        super.close(status, trailers);
-      }
-    }
+  private static void end(EndableCall<?, ?> stream) {
+    stream.close(Statuses.of(STOPPING), Statuses.trailers(STOPPING));
   }
 }

@@ -9,6 +9,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
 import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeInspection;
@@ -54,6 +55,7 @@ final class ServedCalls implements AutoCloseable {
           Duration.ofMillis(200),
           System::nanoTime,
           CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS));
+  final ByteBudget requests = new ByteBudget(16 << 20);
   final LiveStore live;
   final ScriptedLog log;
   final GrpcEndpoint endpoint;
@@ -98,7 +100,8 @@ final class ServedCalls implements AutoCloseable {
                 shards,
                 new Deadlines(clock),
                 SlowRequests.NONE,
-                answers),
+                answers,
+                requests),
             (method, code, nanos) -> observed.add(method + " " + code),
             Runnable::run);
     channel = NettyChannelBuilder.forAddress(endpoint.address()).usePlaintext().build();

@@ -40,6 +40,7 @@ public final class HttpEndpoint {
             AllRoutes.of(options, useCases, metrics::scrape),
             useCases.entrance(),
             useCases.answers(),
+            useCases.requests(),
             options,
             ids,
             log::ended,

@@ -13,6 +13,7 @@ import io.raftkv.adapters.http.socket.UnparsedRequests;
 import io.raftkv.application.api.AccessControl;
 import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.AuthReply;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Credentials;
 import io.raftkv.application.api.KeyValueStore;
@@ -39,7 +40,6 @@ public final class HttpProbe implements AutoCloseable {
             "127.0.0.1",
             0,
             1024,
-            4096,
             1024,
             100,
             Duration.ofSeconds(10),
@@ -67,6 +67,7 @@ public final class HttpProbe implements AutoCloseable {
             new Routes().add(route),
             new Entrance(new UnusedAccess(), RateLimiter.NONE),
             new AnswerBudget(1 << 20, 1 << 20),
+            new ByteBudget(4096),
             options,
             ids,
             call -> {},

@@ -7,6 +7,7 @@ import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.adapters.http.routes.AllRoutes;
 import io.raftkv.application.api.Alarm;
 import io.raftkv.application.api.AnswerBudget;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeInspection;
@@ -173,7 +174,6 @@ public final class ServedStore implements AutoCloseable {
             "127.0.0.1",
             0,
             setup.requestBytesMax,
-            8L * setup.requestBytesMax,
             4096,
             setup.connectionsMax,
             setup.readTimeout,
@@ -198,7 +198,8 @@ public final class ServedStore implements AutoCloseable {
             shards,
             new Deadlines(clock),
             SlowRequests.NONE,
-            answers);
+            answers,
+            new ByteBudget(8L * setup.requestBytesMax));
     endpoint =
         HttpEndpoint.start(
             options,

@@ -3,6 +3,7 @@ package io.raftkv.application.edge;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
@@ -22,6 +23,7 @@ import io.raftkv.application.api.Snapshots;
  * @param deadlines converts times to live, by the node's clock
  * @param slow selects the slow requests that the log warns about
  * @param answers the memory for the answers under way in all APIs
+ * @param requests the memory for the bodies of the requests under way in all APIs
  */
 public record UseCases(
     Entrance entrance,
@@ -35,4 +37,5 @@ public record UseCases(
     Shards shards,
     Deadlines deadlines,
     SlowRequests slow,
-    AnswerBudget answers) {}
+    AnswerBudget answers,
+    ByteBudget requests) {}

@@ -11,6 +11,7 @@ import io.raftkv.application.problem.Problem.Kind;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.command.Outcome;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 
@@ -244,6 +245,22 @@ public final class Problems {
         "overloaded",
         "other responses take all the memory for responses; nothing was changed; retry later, or"
             + " ask for less");
+  }
+
+  /** Returns the problem of a request that does not fit into the memory for requests. */
+  public static Problem noMemoryForRequest() {
+    return new Problem(
+        Kind.UNAVAILABLE,
+        "overloaded",
+        "the bodies of other requests take all the memory there is; retry later");
+  }
+
+  /** Returns the problem of a request that has not arrived in this time. */
+  public static Problem requestTooSlow(Duration limit) {
+    return new Problem(
+        Kind.UNAVAILABLE,
+        "request_timeout",
+        "the request has not arrived within " + limit.toSeconds() + " s; send it again");
   }
 
   private static Problem unread(long revision, String reason) {

@@ -15,6 +15,7 @@ import io.raftkv.application.api.AccessControl;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.Roles;
@@ -83,6 +84,7 @@ interface EndpointModule {
       Cluster cluster,
       Shards shards,
       AnswerBudget answers,
+      Configuration configuration,
       InstantSource clock) {
     return new UseCases(
         new Entrance(access, limiter),
@@ -96,7 +98,8 @@ interface EndpointModule {
         shards,
         new Deadlines(clock),
         new SlowRequests(SLOW, System::nanoTime),
-        answers);
+        answers,
+        new ByteBudget(requestBytes(configuration)));
   }
 
   @Provides
@@ -133,7 +136,6 @@ interface EndpointModule {
         address.host(),
         address.port(),
         maxRequestBytes,
-        maxTransitBytes(maxRequestBytes),
         Math.toIntExact(configuration.value(Settings.MAX_KEY_SIZE)),
         connections.http(),
         configuration.value(Settings.READ_TIMEOUT),
@@ -216,8 +218,9 @@ interface EndpointModule {
    * Returns the memory for requests: an eighth of the heap, but at least eight times the largest
    * request.
    */
-  private static long maxTransitBytes(int maxRequestBytes) {
-    return Math.max(Runtime.getRuntime().maxMemory() / 8, 8L * maxRequestBytes);
+  static long requestBytes(Configuration configuration) {
+    return Math.max(
+        Runtime.getRuntime().maxMemory() / 8, 8 * configuration.value(Settings.MAX_REQUEST_SIZE));
   }
 
   @Provides

@@ -100,8 +100,8 @@ final class EndpointModuleTest {
 
   @Test
   void severalBodiesOfTheLargestSizeFitIntoTransit() {
-    HttpOptions options = options("--performance.max-request-size=8388608");
-    assertTrue(options.maxTransitBytes() >= 8L * options.maxRequestBytes());
-    assertTrue(options.maxTransitBytes() >= Runtime.getRuntime().maxMemory() / 8);
+    long bytes = EndpointModule.requestBytes(configured("--performance.max-request-size=8388608"));
+    assertTrue(bytes >= 8L * 8388608);
+    assertTrue(bytes >= Runtime.getRuntime().maxMemory() / 8);
   }
 }

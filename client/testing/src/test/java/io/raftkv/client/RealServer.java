@@ -5,6 +5,7 @@ import io.raftkv.adapters.grpc.GrpcOptions;
 import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
@@ -93,7 +94,8 @@ final class RealServer implements AutoCloseable {
             shards,
             new Deadlines(clock),
             SlowRequests.NONE,
-            new AnswerBudget(64 << 20, 64 << 20)),
+            new AnswerBudget(64 << 20, 64 << 20),
+            new ByteBudget(64 << 20)),
         (method, _, _) -> calls.add(port + " " + method),
         Runnable::run);
   }

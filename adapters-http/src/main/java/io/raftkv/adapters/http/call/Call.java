@@ -2,7 +2,6 @@ package io.raftkv.adapters.http.call;
 
 import io.raftkv.adapters.http.edge.RequestOrigin;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
-import io.raftkv.adapters.http.message.ByteBudget;
 import io.raftkv.adapters.http.message.EarlyResponse;
 import io.raftkv.adapters.http.message.Framing;
 import io.raftkv.adapters.http.message.Json;
@@ -11,6 +10,7 @@ import io.raftkv.adapters.http.message.RequestBody;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.api.AnswerBudget;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.Refusal;

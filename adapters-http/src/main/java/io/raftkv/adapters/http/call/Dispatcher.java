@@ -2,13 +2,13 @@ package io.raftkv.adapters.http.call;
 
 import io.raftkv.adapters.http.edge.CrossOrigin;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
-import io.raftkv.adapters.http.message.ByteBudget;
 import io.raftkv.adapters.http.message.Framing;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.RequestFault;
 import io.raftkv.adapters.http.message.RequestLine;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.api.AnswerBudget;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.edge.Entrance;
 import io.raftkv.application.edge.RequestIds;
 import io.raftkv.application.trace.RequestTrace;
@@ -60,6 +60,7 @@ public final class Dispatcher implements HttpHandler {
       Routes routes,
       Entrance entrance,
       AnswerBudget answers,
+      ByteBudget bodies,
       HttpOptions options,
       RequestIds ids,
       Consumer<Call> log,
@@ -69,7 +70,7 @@ public final class Dispatcher implements HttpHandler {
     this.options = options;
     this.ids = ids;
     this.log = log;
-    this.bodies = new ByteBudget(options.maxTransitBytes());
+    this.bodies = bodies;
     this.answers = answers;
     this.securityHeaders = securityHeaders;
     this.crossOrigin = new CrossOrigin(options.edge().corsOrigins());

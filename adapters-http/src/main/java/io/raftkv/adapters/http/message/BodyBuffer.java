@@ -1,5 +1,7 @@
 package io.raftkv.adapters.http.message;
 
+import io.raftkv.application.api.ByteBudget;
+import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.state.Footprint;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -8,15 +10,14 @@ import java.util.Arrays;
  * A buffer for one request body. It grows as bytes arrive, and its memory counts in a budget.
  *
  * <p>The buffer doubles from {@value #STEP_BYTES} bytes on. So a client that announces a long body
- * and sends nothing costs almost no memory. A body of up to {@value #SMALL_BYTES} bytes is counted
- * only if the server has to wait for it. If such a body arrives with its head, it costs no more
- * than the head did. Used by one thread at a time.
+ * and sends nothing costs almost no memory. A body of up to {@value ByteBudget#SMALL_BYTES} bytes
+ * is counted only if the server has to wait for it. If such a body arrives with its head, it costs
+ * no more than the head did. Used by one thread at a time.
  */
 final class BodyBuffer {
   /** The most bytes to read at once, and to allocate before any byte has arrived. */
   private static final int STEP_BYTES = 16 * 1024;
 
-  private static final int SMALL_BYTES = 8 * 1024;
   private static final byte[] NO_MEMORY = {};
   private static final ByteBuffer NOTHING = ByteBuffer.wrap(NO_MEMORY);
 
@@ -63,7 +64,7 @@ final class BodyBuffer {
     // A chunked body gets room for one byte too many, which reveals that the body is too long.
     long most = length == Framing.CHUNKED ? bytesMax + 1L : length;
     int wanted = (int) Math.min(most, Math.max(STEP_BYTES, 2L * position));
-    boolean counts = counted > 0 || wanted > SMALL_BYTES;
+    boolean counts = counted > 0 || wanted > ByteBudget.SMALL_BYTES;
     long footprint = Footprint.ofValue(wanted);
     if (counts) {
       count(footprint); // the old array counts as well until it has been copied
@@ -92,8 +93,7 @@ final class BodyBuffer {
 
   private void count(long more) {
     if (!budget.take(more)) {
-      throw RequestFault.unavailable(
-          "overloaded", "the bodies of other requests take all the memory there is; retry later");
+      throw RequestFault.of(Problems.noMemoryForRequest());
     }
     counted += more;
   }

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.http.message;
 
 import io.raftkv.adapters.http.options.HttpOptions;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.duration.GoDuration;
 import io.undertow.connector.PooledByteBuffer;
 import io.undertow.server.Connectors;

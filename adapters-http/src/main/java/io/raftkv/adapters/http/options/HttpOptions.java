@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
  * @param host the name or address to bind; empty for all of the machine's addresses
  * @param port the port, or 0 for any free port
  * @param maxRequestBytes the longest request body
- * @param maxTransitBytes the memory for the bodies of all requests under way; beyond that, requests
- *     get 503
  * @param maxKeyBytes the longest key, decoded
  * @param maxConnections the most connections to serve; further clients get only health and metrics
  * @param readTimeout the longest time for a whole request to arrive
@@ -28,7 +26,6 @@ public record HttpOptions(
     String host,
     int port,
     int maxRequestBytes,
-    long maxTransitBytes,
     int maxKeyBytes,
     int maxConnections,
     Duration readTimeout,
@@ -45,9 +42,6 @@ public record HttpOptions(
     if (maxRequestBytes <= 0 || maxKeyBytes <= 0 || maxConnections <= 0) {
       throw new IllegalArgumentException("bounds of requests, keys and connections are positive");
     }
-    if (maxTransitBytes < 2L * maxRequestBytes) {
-      throw new IllegalArgumentException("the longest body must fit twice while it grows");
-    }
     if (!readTimeout.isPositive() || !writeTimeout.isPositive()) {
       throw new IllegalArgumentException("read and write timeouts are positive");
     }
@@ -61,7 +55,6 @@ public record HttpOptions(
       String host,
       int port,
       int maxRequestBytes,
-      long maxTransitBytes,
       int maxKeyBytes,
       int maxConnections,
       Duration readTimeout,
@@ -76,7 +69,6 @@ public record HttpOptions(
         host,
         port,
         maxRequestBytes,
-        maxTransitBytes,
         maxKeyBytes,
         maxConnections,
         readTimeout,

@@ -116,7 +116,6 @@ final class ClientCertificateTest {
                 "127.0.0.1",
                 0,
                 1_000,
-                10_000,
                 100,
                 10,
                 Duration.ofSeconds(10),

@@ -361,7 +361,6 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
             "127.0.0.1",
             0,
             1,
-            2,
             1,
             1,
             Duration.ofSeconds(1),

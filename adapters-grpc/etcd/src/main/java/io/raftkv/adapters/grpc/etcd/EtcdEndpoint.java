@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.grpc.Server;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
@@ -14,10 +15,12 @@ import io.raftkv.adapters.grpc.GrpcObserver;
 import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.adapters.grpc.ReadableRequests;
 import io.raftkv.adapters.grpc.RenewedSslContext;
+import io.raftkv.adapters.grpc.RequestMemory;
 import io.raftkv.adapters.grpc.ServerSockets;
 import io.raftkv.adapters.grpc.TlsDetection;
 import io.raftkv.application.edge.ConnectionLimit;
 import io.raftkv.application.edge.UseCases;
+import io.raftkv.application.problem.Problem;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -74,11 +77,14 @@ public final class EtcdEndpoint {
     RangeReads reads =
         new RangeReads(heads, scans, useCases.answers(), useCases.entrance()::hasShards);
     ServerSockets sockets = new ServerSockets("raftkv-etcd", options.maxConnections());
+    RequestMemory requests =
+        new RequestMemory(useCases.requests(), RequestMemory.READ_TIMEOUT, EtcdEndpoint::error);
     List<ServerServiceDefinition> services =
         services(
             useCases,
             observer,
             sockets,
+            requests,
             List.of(
                 new KvService(heads, reads),
                 watches,
@@ -101,6 +107,7 @@ public final class EtcdEndpoint {
             .keepAliveTimeout(KEEPALIVE_ANSWER.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveTime(PINGS_LEAST_APART.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
+            .addStreamTracerFactory(requests)
             .protocolNegotiator(negotiator(options.tls(), json));
     services.forEach(builder::addService);
     sockets.addTo(builder);
@@ -130,16 +137,25 @@ public final class EtcdEndpoint {
   }
 
   private static List<ServerServiceDefinition> services(
-      UseCases useCases, GrpcObserver observer, ServerSockets sockets, List<BindableService> all) {
-    CallMemory memory =
-        new CallMemory(useCases.answers(), sockets, why -> Faults.of(why).asRuntimeException());
+      UseCases useCases,
+      GrpcObserver observer,
+      ServerSockets sockets,
+      RequestMemory requests,
+      List<BindableService> all) {
+    CallMemory memory = new CallMemory(useCases.answers(), sockets, EtcdEndpoint::error);
     CallMeter meter = new CallMeter(observer, useCases.slow(), Rules::isLasting);
     Gate gate = new Gate(useCases.entrance(), useCases.cluster(), useCases.node());
     List<ServerServiceDefinition> services = new ArrayList<>();
     for (BindableService service : all) { // the last interceptor is called first
-      services.add(ServerInterceptors.intercept(ReadableRequests.of(service), memory, gate, meter));
+      services.add(
+          ServerInterceptors.intercept(
+              ReadableRequests.of(service), memory, requests, gate, meter));
     }
     return services;
+  }
+
+  private static StatusRuntimeException error(Problem why) {
+    return Faults.of(why).asRuntimeException();
   }
 
   /** Returns the limit of connections, which also counts the open ones. */

@@ -21,7 +21,6 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
-import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
@@ -32,6 +31,7 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateEvent;
 import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -41,9 +41,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A connection over which a client calls methods as JSON over HTTP/1.1, one after the other. */
 final class JsonConnection extends ChannelDuplexHandler {
-  /** The largest body. Base64 takes four bytes for three. */
-  private static final int BODY_BYTES_MAX = (KvService.REQUEST_BYTES_MAX + (1 << 19)) / 3 * 4;
-
   /** The time after which a connection without a call is closed. */
   private static final int IDLE_SECONDS = 120;
 
@@ -62,27 +59,31 @@ final class JsonConnection extends ChannelDuplexHandler {
           "forwarded");
 
   private final JsonServer server;
+  private final JsonRequests requests;
   private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
   private @Nullable Exchange<?, ?> current;
   private boolean closing;
 
   private JsonConnection(JsonServer server) {
     this.server = server;
+    this.requests = new JsonRequests(server.requestMemory());
   }
 
   /** Adds the handlers of a connection that speaks HTTP/1.1. */
   static void addTo(ChannelPipeline pipeline, JsonServer server) {
+    JsonConnection connection = new JsonConnection(server);
     pipeline.addLast(
         new HttpServerCodec(),
-        new HttpObjectAggregator(BODY_BYTES_MAX),
+        connection.requests,
         new IdleStateHandler(0, 0, IDLE_SECONDS),
-        new JsonConnection(server));
+        connection);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
-    FullHttpRequest request = (FullHttpRequest) message;
-    if (current == null) {
+    if (!(message instanceof FullHttpRequest request)) {
+      ReferenceCountUtil.release(message); // the rest of a refused body
+    } else if (current == null) {
       handle(context, request);
     } else if (waiting.size() < WAITING_MAX) {
       waiting.add(request);
@@ -97,6 +98,8 @@ final class JsonConnection extends ChannelDuplexHandler {
       Exchange<?, ?> exchange = exchange(context, request);
       if (exchange != null) {
         exchange.start(request);
+      } else if (waiting.isEmpty()) {
+        requests.answered();
       }
     } finally {
       request.release();
@@ -109,7 +112,9 @@ final class JsonConnection extends ChannelDuplexHandler {
     boolean keepsAlive = HttpUtil.isKeepAlive(request) && !closing;
     String path = new QueryStringDecoder(request.uri()).path();
     MethodDescriptor<?, ?> method = JsonRoutes.method(path);
-    if (request.decoderResult().isFailure()) {
+    if (request.decoderResult().cause() instanceof EtcdFault refusal) {
+      answer(context, keepsAlive, 503, Json.error(refusal.status()));
+    } else if (request.decoderResult().isFailure()) {
       answer(
           context, false, 400, Json.error(Status.INVALID_ARGUMENT.withDescription("bad request")));
     } else if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
@@ -160,6 +165,8 @@ final class JsonConnection extends ChannelDuplexHandler {
     FullHttpRequest request = waiting.poll();
     if (request != null) {
       handle(context, request);
+    } else {
+      requests.answered();
     }
   }
 

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.edge.UseCases;
 import java.util.HashMap;
@@ -53,6 +54,10 @@ final class JsonServer {
     version.addProperty("etcdserver", API_VERSION);
     version.addProperty("etcdcluster", API_VERSION);
     return version.toString();
+  }
+
+  ByteBudget requestMemory() {
+    return useCases.requests();
   }
 
   ServerMethodDefinition<?, ?> handler(String fullMethod) {

@@ -5,6 +5,7 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
+import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 
 /** An endpoint on a free loopback port, with the real use cases, and a client of the endpoint. */
 final class ServedEtcd implements AutoCloseable {
+  static final int REQUEST_MEMORY_BYTES = 16 << 20;
+
   final ScriptedCluster cluster = new ScriptedCluster();
   final AnswerBudget answers;
   final LiveStore live;
@@ -95,7 +98,8 @@ final class ServedEtcd implements AutoCloseable {
             Shards.ALONE,
             new Deadlines(clock),
             SlowRequests.NONE,
-            answers);
+            answers,
+            new ByteBudget(REQUEST_MEMORY_BYTES));
     endpoint =
         EtcdEndpoint.start(
             new EtcdOptions("127.0.0.1", 0, 20, tls, true),

@@ -1,0 +1,96 @@
+package io.raftkv.adapters.grpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.raftkv.application.api.ByteBudget;
+import io.raftkv.protocol.v1.KVGrpc;
+import io.raftkv.protocol.v1.PutRequest;
+import io.raftkv.protocol.v1.PutResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** The memory that request messages take while they arrive. */
+final class RequestMemoryTest {
+  @Test
+  void withoutMemoryOnlySmallRequestsAreServed() throws IOException {
+    try (ServedCalls served = new ServedCalls()) {
+      assertTrue(served.requests.take(16 << 20));
+      var kv = KVGrpc.newBlockingStub(served.channel);
+      PutRequest small = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
+      PutRequest large = small.toBuilder().setValue(ByteString.copyFrom(new byte[9_000])).build();
+      assertEquals(
+          "UNAVAILABLE overloaded",
+          ServedCalls.codes(assertThrows(StatusRuntimeException.class, () -> kv.put(large))));
+      assertEquals(1, kv.put(small).getRevision());
+    }
+  }
+
+  @Test
+  void aMessageThatStallsLosesItsMemoryAndItsHandlerIsCancelled() throws Exception {
+    ByteBudget budget = new ByteBudget(1 << 20);
+    RequestMemory memory = new RequestMemory(budget, Duration.ofMillis(1), Answer::error);
+    ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
+    ClosableCall call = new ClosableCall();
+    AtomicBoolean isCancelled = new AtomicBoolean();
+    ServerCall.Listener<PutRequest> handler =
+        new ServerCall.Listener<>() {
+          @Override
+          public void onCancel() {
+            isCancelled.set(true);
+          }
+        };
+    ServerCall.Listener<PutRequest> listener =
+        tracer
+            .filterContext(Context.ROOT)
+            .call(() -> memory.interceptCall(call, new Metadata(), (_, _) -> handler));
+
+    tracer.inboundWireSize(100_000);
+
+    assertEquals("UNAVAILABLE request_timeout", call.closed.get(10, TimeUnit.SECONDS));
+    assertEquals(0, budget.taken());
+    listener.onComplete();
+    assertTrue(isCancelled.get());
+  }
+
+  private static final class ClosableCall extends ServerCall<PutRequest, PutResponse> {
+    final CompletableFuture<String> closed = new CompletableFuture<>();
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      closed.complete(ServedCalls.codes(status.asRuntimeException(trailers)));
+    }
+
+    @Override
+    public MethodDescriptor<PutRequest, PutResponse> getMethodDescriptor() {
+      return KVGrpc.getPutMethod();
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return false;
+    }
+
+    @Override
+    public void request(int count) {}
+
+    @Override
+    public void sendHeaders(Metadata headers) {}
+
+    @Override
+    public void sendMessage(PutResponse message) {}
+  }
+}
