@@ -1,5 +1,7 @@
 package io.raftkv.testkit;
 
+import io.raftkv.application.api.Cluster;
+import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.AppendReply;
@@ -15,6 +17,7 @@ import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +28,10 @@ final class LaggingLog implements ReplicatedLog {
   /** The number of entries to apply at the start if the state is not to be behind. */
   static final int UP_TO_DATE = Integer.MAX_VALUE;
 
+  private static final Leadership LEADERLESS =
+      new Leadership(
+          "n1", Leadership.FOLLOWER, null, null, null, null, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+
   private final List<CommandBatch> disk;
   private final int atStart;
   private @Nullable ReplicatedState state;
@@ -33,6 +40,9 @@ final class LaggingLog implements ReplicatedLog {
 
   /** Returns the reply to a batch that the log is not to take, and null for any other. */
   volatile Function<CommandBatch, @Nullable AppendReply> fault = _ -> null;
+
+  /** Without a quorum, the log has no leader, and takes neither writes nor linearizable reads. */
+  volatile boolean hasQuorum = true;
 
   /**
    * Creates a log.
@@ -49,14 +59,27 @@ final class LaggingLog implements ReplicatedLog {
     ReadBarrier barrier =
         () -> {
           catchUp();
-          return base.barrier().reach();
+          return hasQuorum
+              ? base.barrier().reach()
+              : CompletableFuture.completedFuture(new ReadBarrier.Reached(Refusal.NO_LEADER));
         };
-    return (Replication)
+    Cluster cluster =
+        replacing(
+            Cluster.class,
+            base.cluster(),
+            "leadership",
+            () -> hasQuorum ? base.cluster().leadership() : LEADERLESS);
+    Replication led = replacing(Replication.class, base, "cluster", () -> cluster);
+    return replacing(Replication.class, led, "barrier", () -> barrier);
+  }
+
+  private static <T> T replacing(Class<T> type, T base, String name, Supplier<Object> result) {
+    return type.cast(
         Proxy.newProxyInstance(
-            Replication.class.getClassLoader(),
-            new Class<?>[] {Replication.class},
+            type.getClassLoader(),
+            new Class<?>[] {type},
             (_, method, arguments) ->
-                method.getName().equals("barrier") ? barrier : method.invoke(base, arguments));
+                method.getName().equals(name) ? result.get() : method.invoke(base, arguments)));
   }
 
   /** Lets the state catch up from now on. */
@@ -89,7 +112,7 @@ final class LaggingLog implements ReplicatedLog {
 
   @Override
   public synchronized CompletableFuture<AppendReply> append(CommandBatch batch) {
-    AppendReply failure = fault.apply(batch);
+    AppendReply failure = hasQuorum ? fault.apply(batch) : new AppendReply.Refused(Refusal.NO_LEADER);
     if (failure != null) {
       return CompletableFuture.completedFuture(failure);
     }

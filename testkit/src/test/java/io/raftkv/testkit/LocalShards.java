@@ -170,6 +170,11 @@ final class LocalShards implements ShardGroups, AutoCloseable {
     Objects.requireNonNull(logs.get(id)).fault = fault;
   }
 
+  /** Gives an open group its quorum, or takes it away. */
+  void quorum(long id, boolean has) {
+    Objects.requireNonNull(logs.get(id)).hasQuorum = has;
+  }
+
   @Override
   public int entryBytesMax() {
     return 3 << 19;

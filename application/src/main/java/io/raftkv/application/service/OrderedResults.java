@@ -6,7 +6,6 @@ import io.raftkv.application.api.OrderedTransaction.Operation;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.OrderedTxnReply.Chosen;
 import io.raftkv.application.api.OrderedTxnReply.Result;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.domain.command.Branches.Write;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -37,7 +36,7 @@ final class OrderedResults {
   /** The greatest number of keys to visit on a thread that others wait for. */
   private static final int VISITS_AT_ONCE = 10_000;
 
-  private final @Nullable KeySpace keySpace; // null if the transaction has no reads
+  private final @Nullable KeySpace keySpace; // null if the chosen operations have no reads
   private final int visitsAtMost;
   private final Limits limits;
   private final boolean isPreview; // the keys do not have the writes yet
@@ -96,12 +95,12 @@ final class OrderedResults {
       TxnReads reads,
       OrderedTransaction transaction,
       Outcome.OrderedTxnApplied applied) {
-    if (!hasReads(transaction)) {
+    if (!hasReads(transaction, applied.path().iterator())) {
       return CompletableFuture.completedFuture(withoutReads(transaction, applied));
     }
     long created = applied.before() < applied.revision() ? applied.revision() : 0;
     return store
-        .whenReadable(ReadConsistency.LINEARIZABLE) // a follower may lag behind
+        .whenApplied()
         .thenCompose(
             reached ->
                 collect(
@@ -154,16 +153,15 @@ final class OrderedResults {
         : CompletableFuture.completedFuture(soon);
   }
 
-  /** Returns whether the state is needed for the results. */
-  private static boolean hasReads(OrderedTransaction transaction) {
-    return Stream.concat(transaction.then().stream(), transaction.otherwise().stream())
-        .anyMatch(
-            operation ->
-                switch (operation) {
-                  case Operation.Read _ -> true;
-                  case Operation.Nested(OrderedTransaction inner) -> hasReads(inner);
-                  case Operation.Write _ -> false;
-                });
+  /** Returns whether an operation on the chosen path needs the state for its result. */
+  private static boolean hasReads(OrderedTransaction transaction, Iterator<Boolean> path) {
+    for (Operation operation : transaction.chosen(path.next())) {
+      if (operation instanceof Operation.Read
+          || (operation instanceof Operation.Nested(var inner) && hasReads(inner, path))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static OrderedTxnReply withoutReads(
@@ -196,7 +194,7 @@ final class OrderedResults {
       int visitsAtMost,
       @Nullable TxnReads reads) {
     if (keySpace == null) {
-      return hasReads(transaction)
+      return hasReads(transaction, applied.path().iterator())
           ? unread(applied, "a read failed")
           : withoutReads(transaction, applied);
     }

@@ -206,6 +206,18 @@ public final class ReplicatedStore implements KeyValueStore {
     return isOpen() ? readGate.whenReadable(consistency) : RECOVERING;
   }
 
+  /**
+   * Waits until this node has applied the writes whose outcomes it knows. That needs no leader if
+   * the node has their entries, and knows that they are committed.
+   */
+  CompletableFuture<ReadBarrier.Reached> whenApplied() {
+    CompletableFuture<ReadBarrier.Reached> applied = whenReadable(ReadConsistency.STALE);
+    if (!applied.isDone()) {
+      var _ = whenReadable(ReadConsistency.LINEARIZABLE); // the leader then tells what is committed
+    }
+    return applied;
+  }
+
   /** Works as {@link #whenReadable}, and also waits for transactions over several shards. */
   private CompletableFuture<ReadBarrier.Reached> whenSettled(
       ReadConsistency consistency, List<KeyRange> ranges) {

@@ -2,7 +2,6 @@ package io.raftkv.application.service;
 
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTxnReply;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
@@ -58,9 +57,7 @@ record TxnWrites(
                 counts.gets.add(results.reads());
                 return results.reads() == 0
                     ? CompletableFuture.completedFuture(results.reply(null))
-                    : store
-                        .whenReadable(ReadConsistency.LINEARIZABLE)
-                        .thenApply(reached -> results.reply(reads, reached));
+                    : store.whenApplied().thenApply(reached -> results.reply(reads, reached));
               }
               return CompletableFuture.completedFuture(new TxnReply.Failed(reply));
             });

@@ -13,7 +13,6 @@ import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
-import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Claim;
 import io.raftkv.domain.shard.Edit;
@@ -28,7 +27,6 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +49,7 @@ final class TwoPhaseCommit {
   private final ShardGroups groups;
   private final Sender sender;
   private final TransactionCounts counts;
+  private final Patience patience;
   private final Route route;
   private final StoreCall.Write call;
   private final long home;
@@ -62,6 +61,7 @@ final class TwoPhaseCommit {
     this.groups = delivery.groups();
     this.sender = delivery.sender();
     this.counts = delivery.counts();
+    this.patience = new Patience(groups);
     this.route = route;
     this.call = call;
     route.holders().forEach((group, ranges) -> keys.put(group, KeyRanges.of(ranges)));
@@ -229,33 +229,14 @@ final class TwoPhaseCommit {
                 switch (reply) {
                   case WriteReply.Applied(Outcome.ShardStepDone(long revision, _)) -> {
                     counts.committed.increment();
-                    yield ClaimRecovery.complete(groups, new Claim(id, home, keysOf(home), owed))
-                        .thenApply(settled -> reply(rehearsal, revision, settled));
+                    yield new Settlement(new Lookup(groups, sender), keys, rehearsal, revision)
+                        .run(new Claim(id, home, keysOf(home), owed), call, patience);
                   }
                   case WriteReply.Unknown _ ->
                       CompletableFuture.completedFuture(call.failed(reply));
                   default ->
                       abort(isPassing(reply) ? call.refused(Refusal.MOVED) : call.failed(reply));
                 });
-  }
-
-  /**
-   * Returns the reply to a committed transaction. A group that has not settled it yet lets nobody
-   * read its keys until it has.
-   *
-   * @param settled the revisions of the other groups, as far as they are known
-   */
-  private VisitReply reply(Rehearsal rehearsal, long revision, Map<Long, Long> settled) {
-    ToLongFunction<Key> ofKey =
-        key ->
-            others()
-                .filter(group -> keysOf(group).contains(key))
-                .mapToLong(group -> settled.getOrDefault(group, 0L))
-                .findFirst()
-                .orElse(revision);
-    return rehearsal.changes().stream().allMatch(change -> ofKey.applyAsLong(change.key()) > 0)
-        ? new TrueRevisions(rehearsal, revision, ofKey).reply(call)
-        : Calls.reply(call, rehearsal.outcome().at(revision), null);
   }
 
   /** Frees the keys of an attempt that will never be committed. */
