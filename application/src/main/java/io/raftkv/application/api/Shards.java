@@ -157,6 +157,12 @@ public interface Shards {
     /** The table has the change of this group. Keys or replicas may still have to move. */
     record Begun(long id) implements Reply {}
 
+    /**
+     * The cancellation of this shard's move waits for a quorum. The node that was asked carries it
+     * out, unless the node stops first or the keys turn out to have been handed over.
+     */
+    record Pending(long id) implements Reply {}
+
     /** The change was not made, or perhaps not. It is never {@code Done}. */
     record Failed(ChangeReply why) implements Reply {}
   }

@@ -2,15 +2,22 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Shards.Reply;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.problem.ClusterProblems;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardStep;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -26,11 +33,95 @@ import java.util.function.Supplier;
  *
  * <p>Once the source has released the keys, the target may have taken writes for them. The move
  * then has to end.
+ *
+ * <p>Only the source knows whether it has released the keys. While it has no quorum, this node
+ * keeps the request in memory and tries again. {@link ShardMover} leaves it the time for that.
  */
-record MoveCancellation(ShardGroups groups, ShardTable table) {
-  /** Cancels the move of the shard's keys, and tries again if another attempt comes between. */
+final class MoveCancellation {
+  /** The time after which the operator is told that the cancellation is pending. */
+  private static final long ANSWER_MILLIS = 3_000;
+
+  private static final long PAUSE_MILLIS = 50;
+
+  /** The number of refusals by the table after which another attempt is no likely cause. */
+  private static final int CONFLICTS_MAX = 50;
+
+  private static final Set<Refusal> PASSING =
+      Set.of(Refusal.NO_LEADER, Refusal.TIMED_OUT, Refusal.RECOVERING, Refusal.MOVED);
+
+  private final ShardGroups groups;
+  private final ShardTable table;
+  private final Consumer<String> log;
+  private final Map<MoveId, CompletableFuture<Reply>> running = new ConcurrentHashMap<>();
+
+  /** Tells a move from earlier and later ones of the same shard. */
+  private record MoveId(long shard, Shard.Stage stage, long sinceMillis) {
+    MoveId(Shard shard) {
+      this(shard.id(), shard.stage(), shard.sinceMillis());
+    }
+  }
+
+  MoveCancellation(ShardGroups groups, ShardTable table, Consumer<String> log) {
+    this.groups = groups;
+    this.table = table;
+    this.log = log;
+  }
+
+  /** Cancels the move of the shard's keys, now or as soon as that is possible. */
   CompletableFuture<Reply> run(Shard shard) {
-    return new Patience(groups).repeat(() -> again(shard), ShardTable.CHANGED::equals);
+    CompletableFuture<Reply> answer = new CompletableFuture<>();
+    CompletableFuture<Reply> earlier = running.putIfAbsent(new MoveId(shard), answer);
+    if (earlier != null) {
+      return earlier.copy();
+    }
+    attempt(shard, answer, 0);
+    return answer
+        .completeOnTimeout(new Reply.Pending(shard.id()), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+        .copy();
+  }
+
+  private void attempt(Shard shard, CompletableFuture<Reply> answer, int conflicts) {
+    var _ =
+        again(shard)
+            .thenAccept(
+                reply -> {
+                  if (ShardTable.CHANGED.equals(reply) && conflicts < CONFLICTS_MAX) {
+                    later(() -> attempt(shard, answer, conflicts + 1));
+                  } else if (lacksQuorum(reply)) {
+                    answer.complete(new Reply.Pending(shard.id()));
+                    later(() -> attempt(shard, answer, conflicts));
+                  } else {
+                    end(shard, answer, reply);
+                  }
+                })
+            .exceptionally(
+                fault -> {
+                  end(shard, answer, new Reply.Failed(new ChangeReply.Unknown(fault.toString())));
+                  return null;
+                });
+  }
+
+  private void later(Runnable task) {
+    var _ = groups.waiting().schedule(task, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private static boolean lacksQuorum(Reply reply) {
+    return reply instanceof Reply.Failed(ChangeReply.Unknown _)
+        || (reply instanceof Reply.Failed(ChangeReply.Unavailable(Refusal why))
+            && PASSING.contains(why));
+  }
+
+  /** Gives the reply to the operator, or to the log if the operator has had an answer. */
+  private void end(Shard shard, CompletableFuture<Reply> answer, Reply reply) {
+    running.remove(new MoveId(shard));
+    if (!answer.complete(reply)) {
+      log.accept(
+          "the move of shard "
+              + shard.id()
+              + (reply instanceof Reply.Failed(ChangeReply why)
+                  ? " is not cancelled: " + ClusterProblems.of(why).message()
+                  : " is cancelled"));
+    }
   }
 
   private CompletableFuture<Reply> again(Shard asked) {
@@ -47,7 +138,7 @@ record MoveCancellation(ShardGroups groups, ShardTable table) {
 
   private CompletableFuture<Reply> begin(Shard asked) {
     Shard shard = groups.map().find(asked.id());
-    if (shard == null || shard.stage() != asked.stage()) {
+    if (shard == null || !new MoveId(shard).equals(new MoveId(asked))) {
       boolean hasMoved = shard != null && shard.stage().compareTo(asked.stage()) > 0;
       return CompletableFuture.completedFuture(
           hasMoved ? tooLate(asked) : new Reply.Begun(asked.id()));

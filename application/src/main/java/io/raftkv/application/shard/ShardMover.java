@@ -37,7 +37,7 @@ public final class ShardMover {
   private final Consumer<String> log;
   private final MoveTurns turns;
   private final Map<Long, Long> formingNanos = new ConcurrentHashMap<>(); // when the wait began
-  private final Map<Long, Long> failedNanos = new ConcurrentHashMap<>();
+  private final Map<Long, Long> pausedNanos = new ConcurrentHashMap<>();
   private final Set<Long> moving = ConcurrentHashMap.newKeySet();
   private final Set<Long> tidying = ConcurrentHashMap.newKeySet();
 
@@ -50,8 +50,8 @@ public final class ShardMover {
    * Creates a mover.
    *
    * @param settling the time for all nodes to open the group of a new shard, and for watches to
-   *     begin that were asked for before keys have moved. It is also the pause after a failure, and
-   *     the time for which a stalled move keeps its turn
+   *     begin that were asked for before keys have moved. It is also the pause after a failure or an
+   *     election, and the time for which a stalled move keeps its turn
    * @param log takes a line for the operator when something has ended or failed
    */
   public ShardMover(ShardGroups groups, Duration settling, Consumer<String> log) {
@@ -85,13 +85,17 @@ public final class ShardMover {
                 .filter(shard -> shard.attempt() == 0 && led(shard.source()) != null)
                 .map(Shard::id)
                 .toList());
-    failedNanos.values().removeIf(at -> System.nanoTime() - at >= settling.toNanos());
+    pausedNanos.values().removeIf(at -> System.nanoTime() - at >= settling.toNanos());
     for (Shard shard : shards()) {
       long id = shard.id();
       if (!shard.isLive() && led(0) != null && age(shard) > RequestLimits.STANDARD.idleMillis()) {
         remove(shard); // nobody repeats a request to it any more
       }
       LocalPlace source = groups.map().hasTurn(shard) ? led(shard.source()) : null;
+      if (source == null && shard.isMoving() && shard.attempt() > 0) {
+        // A new leader pauses, so that a cancellation which has waited for a quorum comes first.
+        pausedNanos.put(id, System.nanoTime());
+      }
       if (source != null && isDue(shard, source)) {
         begin(threads, moving, id, () -> look(shard, source));
       }
@@ -118,12 +122,12 @@ public final class ShardMover {
 
   private boolean isDue(Shard shard, LocalPlace source) {
     if (shard.attempt() == 0) {
-      return age(shard) >= settling.toMillis() && !failedNanos.containsKey(shard.id());
+      return age(shard) >= settling.toMillis() && !pausedNanos.containsKey(shard.id());
     }
     // A replica that lags must hear that keys have left its group before they can return.
     long waitMillis = Math.min(settling.toMillis(), RecentBarrier.LAG_MAX.toMillis());
     return !serves(source, shard)
-        || (age(shard) >= waitMillis && !failedNanos.containsKey(shard.id()));
+        || (age(shard) >= waitMillis && !pausedNanos.containsKey(shard.id()));
   }
 
   /** Returns whether the source still serves the keys. Otherwise clients wait for the move. */
@@ -134,7 +138,7 @@ public final class ShardMover {
   private void look(Shard shard, LocalPlace source) throws InterruptedException {
     try {
       if (serves(source, shard) && groups.map().followsAnother(shard) && !mayOvertake()) {
-        failedNanos.put(shard.id(), System.nanoTime());
+        pausedNanos.put(shard.id(), System.nanoTime());
       } else if (shard.attempt() > 0 || hasFormed(shard)) {
         if (serves(source, shard)) {
           turns.take(shard);
@@ -143,7 +147,7 @@ public final class ShardMover {
       }
     } catch (Relocation.Stopped | CompletionException e) {
       if (isUnderWay(shard)) {
-        failedNanos.put(shard.id(), System.nanoTime());
+        pausedNanos.put(shard.id(), System.nanoTime());
         log.accept("shard " + shard.id() + " waits for another attempt: " + e.getMessage());
       }
     } finally {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,11 +38,22 @@ public final class ShardTable implements Shards {
 
   private final ShardGroups groups;
   private final ShardRules rules;
+  private final MoveCancellation cancellation;
 
   /** Creates the use case for the groups of this node. */
   public ShardTable(ShardGroups groups, ShardRules rules) {
+    this(groups, rules, _ -> {});
+  }
+
+  /**
+   * Creates the use case for the groups of this node.
+   *
+   * @param log takes a line for the operator when a pending cancellation has ended
+   */
+  public ShardTable(ShardGroups groups, ShardRules rules, Consumer<String> log) {
     this.groups = groups;
     this.rules = rules;
+    this.cancellation = new MoveCancellation(groups, this, log);
   }
 
   private Survey survey() {
@@ -160,7 +172,7 @@ public final class ShardTable implements Shards {
   private CompletableFuture<Reply> change(Request request, Layout layout) {
     Shard cancelled = cancelledBy(request, layout.map());
     if (cancelled != null) {
-      return new MoveCancellation(groups, this).run(cancelled);
+      return cancellation.run(cancelled);
     }
     if (layout.nodes().isEmpty()) {
       return CompletableFuture.completedFuture(unavailable(Refusal.RECOVERING));

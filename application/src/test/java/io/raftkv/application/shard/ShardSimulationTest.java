@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A large cluster grows, gains and loses nodes, and shrinks. Each time it must come to rest in
- * balance, after few moves.
+ * balance, after few moves. An operator cancels some of the splits and merges.
  */
 final class ShardSimulationTest {
   private final SimulatedCluster cluster = new SimulatedCluster(rules(3, 64 * MIB, 0), 24, 3);
@@ -25,7 +25,9 @@ final class ShardSimulationTest {
   void theClusterFollowsItsDataAndItsNodes() {
     SplittableRandom random = new SplittableRandom(1);
     Arrays.setAll(cluster.bytes, cell -> random.nextLong(MIB + cell * 300L));
+    cluster.cancels = () -> random.nextInt(10) == 0;
     settle("grown");
+    int cancelledSplits = cluster.cancelled;
     int shards = cluster.map().live().size();
     assertTrue(shards > 200);
     assertEquals(0, cluster.count(Kind.MERGE));
@@ -46,6 +48,7 @@ final class ShardSimulationTest {
     settle("nine tenths deleted");
     assertTrue(cluster.map().live().size() < shards / 2);
     assertEquals(0, cluster.count(Kind.SPLIT));
+    assertTrue(cancelledSplits > 0 && cluster.cancelled > cancelledSplits);
   }
 
   /** Runs until nothing has changed for longer than any rule waits, and checks the result. */

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -48,6 +49,11 @@ final class SimulatedCluster {
   final long[] load = new long[CELLS];
   final Map<String, Layout.Node> nodes = new TreeMap<>();
   final List<Kind> changes = new ArrayList<>();
+
+  /** Decides whether an operator cancels a move of keys, just before it would end. */
+  BooleanSupplier cancels = () -> false;
+
+  int cancelled;
   private final ShardRules rules;
   private final StateMachine state = new StateMachine(new Retention(10, MIB), ChangeListener.NONE);
   private final Map<Long, List<String>> members = new HashMap<>();
@@ -234,7 +240,12 @@ final class SimulatedCluster {
       leaders.remove(shard.id());
       return;
     }
-    if (map().hasTurn(shard)) {
+    if (map().find(shard.id()) == null) {
+      return; // cancelled with another split
+    }
+    if (map().hasTurn(shard) && cancels.getAsBoolean()) {
+      cancel(shard);
+    } else if (map().hasTurn(shard)) {
       apply(
           new ShardStep.Advance(
               shard.id(), shard.move().back() ? Shard.Stage.ENDED : Shard.Stage.SERVING, true));
@@ -247,6 +258,15 @@ final class SimulatedCluster {
     }
     List<String> up = voters.stream().filter(this::answers).toList();
     leaders.compute(shard.id(), (_, old) -> old != null && up.contains(old) ? old : up.getFirst());
+  }
+
+  /** Takes the steps of {@link MoveCancellation} for a move that has begun. */
+  private void cancel(Shard shard) {
+    long attempt = state.territory().nextAttempt();
+    apply(new ShardStep.Advance(shard.id(), shard.stage(), true));
+    map().dependents(shard).forEach(split -> apply(new ShardStep.Remove(split.id())));
+    apply(new ShardStep.Cancel(shard.id(), attempt));
+    cancelled++;
   }
 
   private boolean hasQuorum(List<String> voters) {

@@ -67,7 +67,7 @@ final class ShardModule {
   @Provides
   static Shards shards(ShardHost groups, ShardRules rules, Configuration configuration) {
     return configuration.value(Settings.RAFT_ENABLED)
-        ? new ShardTable(groups, rules)
+        ? new ShardTable(groups, rules, LogManager.getLogger(ShardTable.class)::info)
         : Shards.ALONE;
   }
 

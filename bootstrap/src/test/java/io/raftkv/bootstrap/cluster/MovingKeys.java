@@ -8,11 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /**
  * Splits and merges the shards of the chaos clients' keys, and moves their replicas, again and
- * again. Any node may be down meanwhile, so each request may fail. For one thread at a time.
+ * again, and cancels a third of these changes. Any node may be down meanwhile, so each request may
+ * fail. For one thread at a time.
  */
 final class MovingKeys {
   private static final Duration ASKING = Duration.ofSeconds(3);
@@ -33,6 +35,7 @@ final class MovingKeys {
   private final List<ClusterNode> nodes;
   private final SplittableRandom random;
   private final Map<Change, Integer> begun = new EnumMap<>(Change.class);
+  private final Map<String, Integer> cancels = new TreeMap<>(); // by their answers
 
   private enum Change {
     SPLIT,
@@ -81,13 +84,35 @@ final class MovingKeys {
             case RETURN -> begun.getOrDefault(change, 0) < splits / 2;
           };
       try {
-        if (isDue && ask(any(nodes).client().within(ASKING), change).status() == 202) {
+        Answer answer = isDue ? ask(any(nodes).client().within(ASKING), change) : null;
+        if (answer != null && answer.status() == 202) {
           begun.merge(change, 1, Integer::sum);
           Await.pass(Duration.ofMillis(random.nextInt(100, 1_000)));
+          if (random.nextInt(3) == 0) {
+            cancelAny();
+          }
         }
       } catch (IOException down) {
         // another node may answer
       }
+    }
+  }
+
+  /** Cancels a move that is under way. It may have begun long ago, and so be in any stage. */
+  private void cancelAny() throws IOException {
+    NodeClient node = any(nodes).client().within(ASKING.multipliedBy(2));
+    List<Fields> moving = new ArrayList<>();
+    for (Fields shard : node.get(ShardAdmin.SHARDS).json().objects("shards")) {
+      if (shard.has("stage")
+          && (Set.of("filling", "returning").contains(shard.text("stage"))
+              || !shard.texts("members").equals(shard.texts("nodes")))) {
+        moving.add(shard);
+      }
+    }
+    if (!moving.isEmpty()) {
+      Answer answer = node.post(ShardAdmin.SHARDS + "/" + any(moving).number("id") + "/cancel", "");
+      String accepted = answer.json().has("pending") ? "pending" : "done";
+      cancels.merge(answer.status() == 202 ? accepted : answer.json().text("code"), 1, Integer::sum);
     }
   }
 
@@ -142,6 +167,6 @@ final class MovingKeys {
 
   @Override
   public String toString() {
-    return "changes of shards: " + begun;
+    return "changes of shards: " + begun + ", cancellations: " + cancels;
   }
 }

@@ -255,6 +255,7 @@ final class ShardRoutes {
                       json.writeNumberField("id", id);
                       json.writeStringField("message", message(request));
                     });
+            case Shards.Reply.Pending(long id) -> call.json(202, json -> writePending(json, id));
             case Shards.Reply.Moves moves -> call.json(200, json -> writeMoves(json, moves));
             case Shards.Reply.Failed(var why) -> call.fail(fault(request, why));
           }
@@ -278,6 +279,15 @@ final class ShardRoutes {
       case Shards.KeepTogether _ -> "the keys stay together";
       case Shards.LetSplit _ -> "the keys may be split";
     };
+  }
+
+  private static void writePending(JsonGenerator json, long id) throws IOException {
+    json.writeNumberField("id", id);
+    json.writeBooleanField("pending", true);
+    json.writeStringField(
+        "message",
+        "this node cancels the move once the group that has the keys has a quorum, unless they"
+            + " were handed over; its log tells the result; ask again if this node restarts");
   }
 
   private static void writeMoves(JsonGenerator json, Shards.Reply.Moves moves) throws IOException {

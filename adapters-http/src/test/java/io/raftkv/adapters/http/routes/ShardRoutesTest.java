@@ -53,6 +53,14 @@ final class ShardRoutesTest extends HttpTestCase {
   }
 
   @Test
+  void aPendingCancellationIsAccepted() throws IOException {
+    server.shards.answer = new Shards.Reply.Pending(3);
+    RawHttp.Response accepted = post(PATH + "/3/cancel", "");
+    assertEquals(202, accepted.status());
+    assertTrue(accepted.text().startsWith("{\"id\":3,\"pending\":true,"), accepted.text());
+  }
+
+  @Test
   void splitsAndMerges() throws IOException {
     RawHttp.Response split = post(PATH, "{\"from\":\"a\",\"to\":\"m\"}");
     assertEquals(202, split.status());

@@ -50,6 +50,11 @@ final class ShardCommands {
   static void print(KvCli cli, JsonNode answer, String text) {
     if (cli.json()) {
       cli.out().println(answer);
+    } else if (answer.path("pending").asBoolean()) {
+      cli.out()
+          .println(
+              "The cancellation waits for a quorum in the group that has the keys. Watch kvcli"
+                  + " shard list, and ask again if this node restarts");
     } else {
       cli.out().println(text);
     }

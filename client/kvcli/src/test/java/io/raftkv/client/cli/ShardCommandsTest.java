@@ -63,6 +63,13 @@ final class ShardCommandsTest {
   }
 
   @Test
+  void aPendingCancellationIsNotCalledDone() throws IOException {
+    Ended ended = run("{\"id\":4,\"pending\":true}", "shard", "cancel", "4");
+    assertEquals(0, ended.code());
+    assertTrue(ended.out().startsWith("The cancellation waits for a quorum"), ended.out());
+  }
+
+  @Test
   void aSplitNeedsOneRange() throws IOException {
     for (List<String> wrong : List.of(List.<String>of(), List.of("a/", "--from", "b"))) {
       String[] arguments = new String[2 + wrong.size()];
