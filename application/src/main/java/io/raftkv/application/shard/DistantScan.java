@@ -27,6 +27,7 @@ final class DistantScan {
   private long valueBytes;
   private long keyBytes;
   private long total;
+  private long currentRevision; // at the first piece: a watch from a later one would miss changes
 
   DistantScan(StoreCall.Scan call, Function<StoreCall.Read, CompletableFuture<VisitReply>> ask) {
     this.call = call;
@@ -62,6 +63,7 @@ final class DistantScan {
   private CompletableFuture<VisitReply> add(
       PageReply.Page piece, long directory, boolean hasNoRoom) {
     total += piece.total();
+    currentRevision = entries.isEmpty() ? piece.currentRevision() : currentRevision;
     for (KeyEntry entry : piece.entries()) {
       entries.add(entry);
       keyBytes += entry.key().size();
@@ -85,7 +87,7 @@ final class DistantScan {
                     piece.hasMore(),
                     piece.storeRevision(),
                     total,
-                    piece.currentRevision()),
+                    currentRevision),
                 directory));
   }
 }

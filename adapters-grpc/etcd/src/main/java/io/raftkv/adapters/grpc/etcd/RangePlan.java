@@ -36,6 +36,11 @@ record RangePlan(RangeRequest request, KeyRange range) {
         || request.getMaxCreateRevision() != 0;
   }
 
+  /** Returns whether the response shows the values, or depends on them. */
+  boolean needsValues() {
+    return !request.getKeysOnly() || request.getSortTarget() == SortTarget.VALUE;
+  }
+
   /** Returns whether to read the keys in descending order. */
   boolean reverse() {
     return request.getSortTarget() == SortTarget.KEY && request.getSortOrder() == SortOrder.DESCEND;

@@ -12,6 +12,7 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Reservation;
+import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.Admission;
 import io.raftkv.application.edge.Tenancy;
 import io.raftkv.domain.access.Action;
@@ -48,13 +49,15 @@ final class RangeReads {
   private final Executor scans;
   private final AnswerBudget budget;
   private final BooleanSupplier hasShards;
+  private final Supplier<StoreStatistics> statistics;
 
   /**
    * Creates the reads.
    *
    * @param scans runs scans, which may take long
    */
-  RangeReads(Heads heads, Executor scans, AnswerBudget budget, BooleanSupplier hasShards) {
+  RangeReads(Heads heads, Executor scans, AnswerBudget budget, BooleanSupplier hasShards, Supplier<StoreStatistics> statistics) {
+    this.statistics = statistics;
     this.heads = heads;
     this.scans = scans;
     this.budget = budget;
@@ -91,11 +94,12 @@ final class RangeReads {
     }
   }
 
-  private static EtcdFault tooLarge() {
+  private EtcdFault tooLarge() {
     return new EtcdFault(
         Status.RESOURCE_EXHAUSTED.withDescription(
             "etcdserver: the range is too large for one response of this node; ask for it in"
-                + " parts, with a limit"));
+                + " parts, with a limit, or in narrower ranges if it is sorted or filtered"
+                + (hasShards.getAsBoolean() ? "; a node with its shard may send more" : "")));
   }
 
   /**
@@ -146,20 +150,36 @@ final class RangeReads {
     PageQuery query = query(plan, consistency, plan.needsAll() ? Long.MAX_VALUE : room);
     Function<PageReply.Page, RangeResult> result =
         page -> result(heads.of(caller, plan.range()), plan, page);
-    return memory == null
-        ? scan(store, query).thenApply(result)
-        : scan(store, query, result, RangeResult::bytes, memory);
+    if (memory == null) {
+      return scan(store, query).thenApply(result);
+    }
+    // Only the last attempt gets the query itself. No other large response is under way then.
+    boolean joins = hasShards.getAsBoolean() && plan.limit() == Integer.MAX_VALUE;
+    JoinedPages pages = new JoinedPages(page -> scan(store, page), plan.needsValues(), this::room);
+    return scan(
+        attempt -> joins && attempt.equals(query) ? pages.run(query) : scan(store, attempt),
+        query,
+        result,
+        RangeResult::bytes,
+        memory);
+  }
+
+  /** Returns the memory for copies of other nodes' keys: mostly what the own keys leave unused. */
+  private long room() {
+    StoreStatistics now = statistics.get();
+    long unused = Math.clamp(now.quotaBytes() - now.memoryBytes(), 0, budget.largestBytes());
+    return unused + budget.pageBytes() / 2;
   }
 
   /** Scans, and reserves the memory for the result. */
   private <T> CompletableFuture<T> scan(
-      KeyValueStore store,
+      Function<PageQuery, CompletableFuture<PageReply.Page>> scan,
       PageQuery query,
       Function<PageReply.Page, T> result,
       ToLongFunction<T> size,
       Reservation memory) {
     return new ReservedScan<>(
-            page -> scan(store, page), query, result, size, memory, budget.pageBytes())
+            scan, query, result, size, memory, budget.pageBytes())
         .run(hasShards.getAsBoolean());
   }
 
@@ -242,7 +262,7 @@ final class RangeReads {
     CompletableFuture<Void> send(PageQuery query) {
       boolean withValues = !plan.request().getKeysOnly();
       return scan(
-              caller.store(),
+              attempt -> scan(caller.store(), attempt),
               query,
               page -> page,
               page -> AnswerBudget.bytesOf(page.entries(), withValues),
@@ -288,7 +308,7 @@ final class RangeReads {
   private static PageQuery query(RangePlan plan, ReadConsistency consistency, long bytes) {
     int keys =
         bytes == Long.MAX_VALUE
-            ? Integer.MAX_VALUE
+            ? Integer.MAX_VALUE - 1 // with a limit, the store gives a short page and no refusal
             : Math.clamp(bytes / AnswerBudget.KEY_BYTES, 1, AnswerBudget.KEYS_MAX);
     KeyRange range = plan.range();
     long asked = plan.request().getRevision();
