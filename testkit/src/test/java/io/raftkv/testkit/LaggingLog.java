@@ -41,7 +41,7 @@ final class LaggingLog implements ReplicatedLog {
   /** Returns the reply to a batch that the log is not to take, and null for any other. */
   volatile Function<CommandBatch, @Nullable AppendReply> fault = _ -> null;
 
-  /** Without a quorum, the log has no leader, and takes neither writes nor linearizable reads. */
+  /** Whether the log has a leader, and so takes writes and linearizable reads. */
   volatile boolean hasQuorum = true;
 
   /**
@@ -112,7 +112,8 @@ final class LaggingLog implements ReplicatedLog {
 
   @Override
   public synchronized CompletableFuture<AppendReply> append(CommandBatch batch) {
-    AppendReply failure = hasQuorum ? fault.apply(batch) : new AppendReply.Refused(Refusal.NO_LEADER);
+    AppendReply failure =
+        hasQuorum ? fault.apply(batch) : new AppendReply.Refused(Refusal.NO_LEADER);
     if (failure != null) {
       return CompletableFuture.completedFuture(failure);
     }

@@ -148,7 +148,7 @@ final class ShardCancelsTest extends ShardsTestCase {
     }
     boolean isReleased = !serves(move.source());
     Reply reply = table.change(new Shards.Cancel(move.id())).join();
-    if (reply instanceof Reply.Begun) {
+    if (reply instanceof Reply.Begun && failing == move.target()) {
       write(); // the keys do not wait for the target
     }
     groups.quorum(failing, true);

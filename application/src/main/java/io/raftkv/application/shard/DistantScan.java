@@ -83,11 +83,7 @@ final class DistantScan {
             ? call.refused(Refusal.TOO_LARGE)
             : new VisitReply.Listed(
                 new PageReply.Page(
-                    entries,
-                    piece.hasMore(),
-                    piece.storeRevision(),
-                    total,
-                    currentRevision),
+                    entries, piece.hasMore(), piece.storeRevision(), total, currentRevision),
                 directory));
   }
 }

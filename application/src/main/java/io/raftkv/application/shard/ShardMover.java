@@ -50,8 +50,8 @@ public final class ShardMover {
    * Creates a mover.
    *
    * @param settling the time for all nodes to open the group of a new shard, and for watches to
-   *     begin that were asked for before keys have moved. It is also the pause after a failure or an
-   *     election, and the time for which a stalled move keeps its turn
+   *     begin that were asked for before keys have moved. It is also the pause after a failure or
+   *     an election, and the time for which a stalled move keeps its turn
    * @param log takes a line for the operator when something has ended or failed
    */
   public ShardMover(ShardGroups groups, Duration settling, Consumer<String> log) {

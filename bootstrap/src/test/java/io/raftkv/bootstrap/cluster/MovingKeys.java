@@ -112,7 +112,8 @@ final class MovingKeys {
     if (!moving.isEmpty()) {
       Answer answer = node.post(ShardAdmin.SHARDS + "/" + any(moving).number("id") + "/cancel", "");
       String accepted = answer.json().has("pending") ? "pending" : "done";
-      cancels.merge(answer.status() == 202 ? accepted : answer.json().text("code"), 1, Integer::sum);
+      cancels.merge(
+          answer.status() == 202 ? accepted : answer.json().text("code"), 1, Integer::sum);
     }
   }
 

@@ -75,7 +75,12 @@ public final class EtcdEndpoint {
     Heads heads = new Heads(useCases.cluster(), useCases.node());
     WatchService watches = new WatchService(heads, useCases.cluster(), System::nanoTime);
     RangeReads reads =
-        new RangeReads(heads, scans, useCases.answers(), useCases.entrance()::hasShards, useCases.node()::statistics);
+        new RangeReads(
+            heads,
+            scans,
+            useCases.answers(),
+            useCases.entrance()::hasShards,
+            useCases.node()::statistics);
     ServerSockets sockets = new ServerSockets("raftkv-etcd", options.maxConnections());
     RequestMemory requests =
         new RequestMemory(useCases.requests(), RequestMemory.READ_TIMEOUT, EtcdEndpoint::error);

@@ -56,7 +56,12 @@ final class RangeReads {
    *
    * @param scans runs scans, which may take long
    */
-  RangeReads(Heads heads, Executor scans, AnswerBudget budget, BooleanSupplier hasShards, Supplier<StoreStatistics> statistics) {
+  RangeReads(
+      Heads heads,
+      Executor scans,
+      AnswerBudget budget,
+      BooleanSupplier hasShards,
+      Supplier<StoreStatistics> statistics) {
     this.statistics = statistics;
     this.heads = heads;
     this.scans = scans;
@@ -178,8 +183,7 @@ final class RangeReads {
       Function<PageReply.Page, T> result,
       ToLongFunction<T> size,
       Reservation memory) {
-    return new ReservedScan<>(
-            scan, query, result, size, memory, budget.pageBytes())
+    return new ReservedScan<>(scan, query, result, size, memory, budget.pageBytes())
         .run(hasShards.getAsBoolean());
   }
 
