@@ -22,6 +22,7 @@ import io.raftkv.protocol.etcd.RangeResponse;
 import io.raftkv.protocol.etcd.ResignRequest;
 import io.raftkv.protocol.etcd.ResignResponse;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Elections. The leader is the first in the queue of a name, as with locks. */
@@ -163,54 +164,70 @@ final class ElectionService extends ElectionGrpc.ElectionImplBase {
   public void observe(LeaderRequest request, StreamObserver<LeaderResponse> observer) {
     ServerCallStreamObserver<LeaderResponse> client =
         (ServerCallStreamObserver<LeaderResponse>) observer;
+    LeaderStream stream = new LeaderStream(request, client);
     client.setOnCancelHandler(() -> {});
+    client.setOnReadyHandler(stream::proceed);
     Visit.CURRENT
         .get()
-        .enter(
-            caller ->
-                fail(
-                    client,
-                    Answer.begun(() -> observe(caller, request, client, Context.current(), 0))),
-            why -> client.onError(why.asRuntimeException()));
+        .enter(caller -> stream.next(caller, 0), why -> client.onError(why.asRuntimeException()));
   }
 
-  private static void fail(StreamObserver<?> client, CompletableFuture<?> ended) {
-    var _ =
-        ended.exceptionally(
-            fault -> {
-              client.onError(Answer.statusOf(fault).asRuntimeException());
-              return null;
-            });
-  }
+  /**
+   * Tells the leader, and again after each change, until the client goes. A slow client gets the
+   * newest leader when it is ready again. Thread-safe.
+   */
+  private final class LeaderStream {
+    private final LeaderRequest request;
+    private final ServerCallStreamObserver<LeaderResponse> client;
+    private final Context call = Context.current();
+    private final AtomicReference<@Nullable Runnable> waiting = new AtomicReference<>();
 
-  /** Tells the leader, and again after each change, until the client goes. */
-  private CompletableFuture<?> observe(
-      Admission.Granted caller,
-      LeaderRequest request,
-      ServerCallStreamObserver<LeaderResponse> client,
-      Context call,
-      long seen) {
-    return first(caller, request)
-        .thenCompose(
-            first -> {
-              long now =
-                  first.getKvsCount() == 0 ? 0 : Heads.ours(first.getKvs(0).getModRevision());
-              if (now != 0 && now != seen) {
-                client.onNext(response(first));
-              }
-              return Answer.untilCancelled(
-                      call,
-                      caller
-                          .locks()
-                          .awaitChange(Messages.key(request.getName()), now, Locks.UNLIMITED))
-                  .thenCompose(
-                      reply -> {
-                        if (client.isCancelled()) {
-                          return CompletableFuture.completedFuture(null);
-                        }
-                        var _ = LockService.done(reply, NO_LEADER);
-                        return observe(caller, request, client, call, now);
-                      });
-            });
+    LeaderStream(LeaderRequest request, ServerCallStreamObserver<LeaderResponse> client) {
+      this.request = request;
+      this.client = client;
+    }
+
+    /** Begins a step that no earlier one waits for, since such a chain would grow for ever. */
+    void next(Admission.Granted caller, long seen) {
+      waiting.set(
+          () -> {
+            var _ = Answer.begun(() -> tell(caller, seen)).exceptionally(this::fail);
+          });
+      proceed();
+    }
+
+    void proceed() {
+      Runnable step = client.isReady() ? waiting.getAndSet(null) : null;
+      if (step != null) {
+        step.run();
+      }
+    }
+
+    private @Nullable Void fail(Throwable fault) {
+      client.onError(Answer.statusOf(fault).asRuntimeException());
+      return null;
+    }
+
+    private CompletableFuture<Void> tell(Admission.Granted caller, long seen) {
+      return first(caller, request)
+          .thenCompose(
+              first -> {
+                long now =
+                    first.getKvsCount() == 0 ? 0 : Heads.ours(first.getKvs(0).getModRevision());
+                if (now != 0 && now != seen) {
+                  client.onNext(response(first));
+                }
+                Key name = Messages.key(request.getName());
+                return Answer.untilCancelled(
+                        call, caller.locks().awaitChange(name, now, Locks.UNLIMITED))
+                    .thenAccept(
+                        reply -> {
+                          if (!client.isCancelled()) {
+                            var _ = LockService.done(reply, NO_LEADER);
+                            next(caller, now);
+                          }
+                        });
+              });
+    }
   }
 }

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Leases. */
 final class LeaseService extends LeaseGrpc.LeaseImplBase {
@@ -36,6 +37,9 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private static final long SECONDS_MAX = 9_000_000_000L;
 
   private static final int PAGE = 1_000;
+
+  /** The most renewals of a stream that are read before the client has taken their answers. */
+  private static final int UNANSWERED_MAX = 1_024;
 
   private final Heads heads;
 
@@ -143,12 +147,29 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private final class Renewals implements StreamObserver<LeaseKeepAliveRequest> {
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
     private final Visit visit;
+    private final AtomicInteger answered = new AtomicInteger(); // since it asked for requests
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     Renewals(ServerCallStreamObserver<LeaseKeepAliveResponse> client, Visit visit) {
       this.client = client;
       this.visit = visit;
       client.setOnCancelHandler(() -> {});
+      client.setOnReadyHandler(this::requestMore);
+      client.disableAutoRequest();
+      client.request(UNANSWERED_MAX);
+    }
+
+    private void send(LeaseKeepAliveResponse response) {
+      client.onNext(response);
+      answered.incrementAndGet();
+      requestMore();
+    }
+
+    private void requestMore() {
+      int count = client.isReady() ? answered.getAndSet(0) : 0;
+      if (count > 0) {
+        client.request(count);
+      }
     }
 
     @Override
@@ -157,7 +178,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
       visit.enter(
           caller -> renew(caller, request.getID(), response),
           why -> response.completeExceptionally(new EtcdFault(why)));
-      last = last.thenCombine(response, (_, made) -> made).thenAccept(client::onNext);
+      last = last.thenCombine(response, (_, made) -> made).thenAccept(this::send);
       var _ =
           last.exceptionally(
               fault -> {
