@@ -217,4 +217,24 @@ final class TenantLeasesTest {
     assertEquals(List.of(id), listed(acme, 100));
     assertEquals(1, done(acme.leases().revoke(id)).keys());
   }
+
+  /** Before leases had owners, a root could attach its key to the lease of another one. */
+  @Test
+  void noRootEndsOrKeepsALeaseThatHasKeysOfAnotherRoot() {
+    hasOldMember = true;
+    long id = grant(acme, 7);
+    hasOldMember = false;
+    attach(acme, id);
+    var _ = live.store().put(put(Key.of("t/beta/old"), id), null).join();
+
+    WriteReply denied = new WriteReply.Denied(Denial.SCOPE);
+    assertEquals(List.of(Key.of("old")), done(beta.leases().show(id, 9)).keys());
+    assertEquals(new LeaseReply.Failed<>(denied), beta.leases().revoke(id).join());
+    assertEquals(new LeaseReply.Failed<>(denied), beta.leases().renew(id).join());
+    assertEquals(denied, beta.put(put(KEY, id), null).join());
+
+    var _ = beta.delete(Key.of("old"), Precondition.NONE, null).join();
+    assertOutOfReach(beta, KEY, id);
+    assertEquals(id, done(acme.leases().renew(id)).id());
+  }
 }

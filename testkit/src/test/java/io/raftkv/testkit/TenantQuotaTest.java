@@ -1,6 +1,7 @@
 package io.raftkv.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -11,6 +12,8 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
+import io.raftkv.application.api.LockReply;
+import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.api.Refusal;
@@ -147,6 +150,29 @@ final class TenantQuotaTest {
     one.watch().cancel();
     assertEquals(QUOTA, access.bytesOutside(RANGE));
     assertInstanceOf(WatchSignal.Opened.class, watch(acme).first());
+  }
+
+  /** Requests with one lease share their key, which counts only once. */
+  @Test
+  void theValueOfEachWaiterForALockCounts() {
+    var _ = grant(acme, 1);
+    var _ = grant(acme, 2);
+    Locks locks = access.locks(acme);
+    Key name = Key.of("job");
+    Value value = Value.wrap(new byte[QUOTA / 3]);
+    Duration life = Duration.ofMinutes(5);
+    Locks.Request holder = new Locks.Request(name, 1, life, Value.EMPTY, Locks.UNLIMITED, false);
+    assertInstanceOf(LockReply.Done.class, locks.acquire(holder).reply().join());
+    Locks.Request waiter = new Locks.Request(name, 2, life, value, Locks.UNLIMITED, false);
+
+    Locks.Pending<Locks.Acquired> first = locks.acquire(waiter);
+    LockReply<Locks.Acquired> second = locks.acquire(waiter).reply().getNow(null);
+
+    assertEquals(new LockReply.Failed<>(FULL), second);
+    assertFalse(first.reply().isDone());
+    first.cancel();
+    var _ = first.reply().join();
+    assertEquals(2 * Footprint.LEASE_BYTES, access.bytesOutside(RANGE));
   }
 
   @Test

@@ -33,7 +33,7 @@ record CountedWatches(PermittedWatches watches, Tenants tenants, Key root)
 
   @Override
   public Watch open(WatchQuery query, WatchPermit permit, Watcher watcher) {
-    Refusal refusal = tenants.beginWatch(root, query.range());
+    Refusal refusal = tenants.beginWatch(root, query.range().boundBytes());
     Counted counted = new Counted(query.range(), refusal, watcher);
     Watch watch = watches.open(query, refusal == null ? permit : NO_ROOM, counted);
     return new Watch() {
@@ -75,7 +75,7 @@ record CountedWatches(PermittedWatches watches, Tenants tenants, Key root)
 
     void end() {
       if (refusal == null && ended.compareAndSet(false, true)) {
-        tenants.endWatch(root, range);
+        tenants.endWatch(root, range.boundBytes());
       }
     }
 

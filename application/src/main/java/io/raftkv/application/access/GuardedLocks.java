@@ -3,6 +3,7 @@ package io.raftkv.application.access;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.LockReply;
 import io.raftkv.application.api.Locks;
+import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.lock.KeyLocks;
 import io.raftkv.application.rooted.Root;
@@ -15,6 +16,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -71,10 +73,40 @@ final class GuardedLocks implements Locks {
 
   @Override
   public Pending<Acquired> acquire(Request request) {
-    Denial why = denial(caller, Action.WRITE_KEYS, request.name());
-    return why == null
-        ? new Judged<>(locks.acquire(request), Action.WRITE_KEYS, request.name())
-        : new Answered<>(denied(why));
+    return begin(
+        Action.WRITE_KEYS,
+        request.name(),
+        request.value(),
+        request.patience(),
+        () -> locks.acquire(request));
+  }
+
+  /**
+   * Begins a request that may wait. It counts against the caller's root meanwhile, because many
+   * requests can share one key, while each holds a value of its own.
+   */
+  private <T> Pending<T> begin(
+      Action action, Key name, Value value, Duration wait, Supplier<Pending<T>> request) {
+    Denial why = denial(caller, action, name);
+    if (why != null) {
+      return new Answered<>(denied(why));
+    }
+    Key root = caller.root();
+    if (root == null || !wait.isPositive()) {
+      return new Judged<>(request.get(), action, name, () -> {});
+    }
+    long bytes = (long) name.size() + value.size();
+    Refusal refusal = access.tenants().beginWatch(root, bytes);
+    if (refusal != null) {
+      return new Answered<>(new LockReply.Failed<>(new WriteReply.Refused(refusal)));
+    }
+    Runnable end = () -> access.tenants().endWatch(root, bytes);
+    try {
+      return new Judged<>(request.get(), action, name, end);
+    } catch (RuntimeException fault) {
+      end.run();
+      throw fault;
+    }
   }
 
   @Override
@@ -118,10 +150,8 @@ final class GuardedLocks implements Locks {
 
   @Override
   public Pending<Queue> awaitChange(Key name, long seen, Duration wait) {
-    Denial why = denial(caller, Action.READ_KEYS, name);
-    return why == null
-        ? new Judged<>(locks.awaitChange(name, seen, wait), Action.READ_KEYS, name)
-        : new Answered<>(denied(why));
+    return begin(
+        Action.READ_KEYS, name, Value.EMPTY, wait, () -> locks.awaitChange(name, seen, wait));
   }
 
   @Override
@@ -133,7 +163,7 @@ final class GuardedLocks implements Locks {
         : CompletableFuture.completedFuture(denied(why));
   }
 
-  /** A request that was denied. */
+  /** A request that was denied or refused. */
   private record Answered<T>(CompletableFuture<LockReply<T>> reply) implements Pending<T> {
     Answered(LockReply<T> reply) {
       this(CompletableFuture.completedFuture(reply));
@@ -148,11 +178,12 @@ final class GuardedLocks implements Locks {
     private final Pending<T> request;
     private final CompletableFuture<LockReply<T>> reply;
 
-    Judged(Pending<T> request, Action action, Key name) {
+    Judged(Pending<T> request, Action action, Key name, Runnable end) {
       this.request = request;
       this.reply =
           request
               .reply()
+              .whenComplete((_, _) -> end.run())
               .thenApply(
                   result -> {
                     Denial why =

@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The quota of a root is that of the shard in which it lies. The shard's group counts the keys
  * and the remembered requests. This class counts what lies outside of that group: leases and API
- * keys in the first group, and the watches at this node.
+ * keys in the first group, and the watches and waiters for locks at this node.
  */
 public final class Tenants {
-  /** The memory for the objects of a watch, in its API and in the loop of watches. */
+  /** The memory for the objects of a watch, or of a request that waits for a lock. */
   private static final int WATCH_BYTES = 512;
 
   /** The memory for the objects of an API key, with its name and its rights. */
@@ -129,11 +129,13 @@ public final class Tenants {
   }
 
   /**
-   * Counts a watch until {@link #endWatch}, or returns why it has no room. A root gets no more than
-   * it leaves to the other roots.
+   * Counts a watch or a waiter until {@link #endWatch}, or returns why it has no room. A root gets
+   * no more than it leaves to the other roots.
+   *
+   * @param heldBytes the size of the keys and the value that it holds
    */
-  synchronized @Nullable Refusal beginWatch(Key root, KeyRange range) {
-    long bytes = bytesOf(range);
+  synchronized @Nullable Refusal beginWatch(Key root, long heldBytes) {
+    long bytes = WATCH_BYTES + heldBytes;
     if (!hasRoom(root, bytes, watches)) {
       return Refusal.OVER_QUOTA;
     }
@@ -145,16 +147,9 @@ public final class Tenants {
     return null;
   }
 
-  synchronized void endWatch(Key root, KeyRange range) {
-    add(watches, root, -bytesOf(range));
-    watchBytes -= bytesOf(range);
-  }
-
-  private static long bytesOf(KeyRange watched) {
-    return WATCH_BYTES + size(watched.from()) + size(watched.to());
-  }
-
-  private static long size(@Nullable Key bound) {
-    return bound == null ? 0 : bound.size();
+  synchronized void endWatch(Key root, long heldBytes) {
+    long bytes = WATCH_BYTES + heldBytes;
+    add(watches, root, -bytes);
+    watchBytes -= bytes;
   }
 }
