@@ -66,7 +66,8 @@ final class Quota {
             || state.leavesRoomForRequests(root, Retries.clientOf(sender, id), bytes / 2));
   }
 
-  private boolean isAlone(Key root) {
+  /** Returns whether the group serves no keys outside of the root. */
+  boolean isAlone(Key root) {
     return state.territory().held().isWithin(Scope.rootedAt(root).ranges());
   }
 }

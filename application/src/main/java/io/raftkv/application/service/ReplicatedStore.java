@@ -56,6 +56,7 @@ public final class ReplicatedStore implements KeyValueStore {
   private final InstantSource clock;
   private final Deadlines deadlines;
   private final Quota quota;
+  private final HistoryThrottle throttle;
   private final LeaseQuestions leaseQuestions;
   private final RequestCounts counts;
   private final ReplicatedStore base; // this store, or the one that this store is a view of
@@ -101,6 +102,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.clock = clock;
     this.deadlines = new Deadlines(clock);
     this.quota = new Quota(stateMachine, quotaBytes);
+    this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock);
     this.leaseQuestions =
         new LeaseQuestions(
             leaseTimes, groupCommit.deadline(), System::nanoTime, LeaseQuestions::runLater);
@@ -123,6 +125,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.clock = base.clock;
     this.deadlines = base.deadlines;
     this.quota = base.quota;
+    this.throttle = base.throttle;
     this.leaseQuestions = base.leaseQuestions;
     this.counts = base.counts;
     this.base = base;
@@ -180,7 +183,8 @@ public final class ReplicatedStore implements KeyValueStore {
 
   CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {
     boolean isFenced = id != null && stateMachine.territory().requiresFences();
-    return submit(command, id, isFenced ? new Fence(nextAttempt, null) : null);
+    Fence fence = isFenced ? new Fence(nextAttempt, null) : null;
+    return throttle.submit(authority, command, () -> submit(command, id, fence));
   }
 
   private CompletableFuture<WriteReply> submit(

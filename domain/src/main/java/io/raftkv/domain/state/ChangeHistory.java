@@ -148,6 +148,11 @@ public final class ChangeHistory {
     return bytes.get();
   }
 
+  /** Returns the most memory that the changes may take now, in bytes. */
+  public long limitBytes() {
+    return limits.get().bytes();
+  }
+
   /**
    * Counts a value whose key has moved to another group. No later change counts it, but the change
    * that wrote it still holds it. Apply thread only.

@@ -16,9 +16,6 @@ public record Changes(
   /** The approximate memory for a revision besides its changes, in bytes. */
   private static final int OVERHEAD_BYTES = 64;
 
-  /** The approximate memory for a change besides its key and value, in bytes. */
-  private static final int CHANGE_OVERHEAD_BYTES = 96;
-
   /** Copies the list. */
   public Changes {
     changes = List.copyOf(changes);
@@ -31,9 +28,7 @@ public record Changes(
   long approximateBytes() {
     long bytes = OVERHEAD_BYTES;
     for (KeyChange change : changes) {
-      bytes += CHANGE_OVERHEAD_BYTES + change.key().size();
-      VersionedValue before = change.before();
-      bytes += before == null ? 0 : Footprint.ofValue(before.value().size());
+      bytes += change.approximateBytes();
     }
     return bytes;
   }

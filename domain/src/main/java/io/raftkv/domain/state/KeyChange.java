@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyChange(
     Kind kind, Key key, VersionedValue now, boolean conditional, @Nullable VersionedValue before) {
+  /** The approximate memory for a change besides its key and value, in bytes. */
+  private static final int OVERHEAD_BYTES = 96;
+
   /** Creates the change that has just led to this version, which still knows the one before. */
   KeyChange(Kind kind, Key key, VersionedValue now, boolean conditional) {
     this(kind, key, now, conditional, existing(now.previous()));
@@ -32,6 +35,11 @@ public record KeyChange(
   /** Returns 1 if the change created the key, -1 if it removed the key, and otherwise 0. */
   int keysAdded() {
     return (now.isTombstone() ? 0 : 1) - (before == null ? 0 : 1);
+  }
+
+  /** Returns the approximate memory that the history needs for the change, in bytes. */
+  public long approximateBytes() {
+    return OVERHEAD_BYTES + key.size() + now.bytesReplacedOf(before);
   }
 
   /** The kinds of changes. */

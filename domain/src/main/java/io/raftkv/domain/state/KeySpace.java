@@ -134,9 +134,7 @@ public final class KeySpace {
     VersionedValue previous = versioned.previous();
     if (previous != null || versioned.isTombstone()) {
       long bytes = VERSION_OVERHEAD_BYTES + (versioned.isTombstone() ? key.size() : 0L);
-      if (previous != null && !previous.isTombstone()) {
-        bytes += Footprint.ofValue(previous.value().size());
-      }
+      bytes += versioned.bytesReplacedOf(previous);
       if (replaced != null && replaced != previous && !replaced.isTombstone()) {
         // No reader sees this version, but the history holds it.
         bytes += Footprint.ofValue(replaced.value().size());

@@ -159,6 +159,14 @@ public sealed class VersionedValue {
     return candidate;
   }
 
+  /** Returns the memory of an older version's value, unless this version shares that value. */
+  @SuppressWarnings("ReferenceEquality") // an equal value takes memory of its own
+  long bytesReplacedOf(@Nullable VersionedValue older) {
+    return older == null || older.value == null || older.value == value
+        ? 0
+        : Footprint.ofValue(older.value.size());
+  }
+
   @Nullable VersionedValue previous() {
     return (VersionedValue) PREVIOUS.getAcquire(this);
   }

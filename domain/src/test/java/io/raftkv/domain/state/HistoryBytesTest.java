@@ -1,5 +1,6 @@
 package io.raftkv.domain.state;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -59,6 +60,19 @@ final class HistoryBytesTest {
       apply(new Command.Batch(List.of(put(ONE, LARGE), put(ONE, 1))));
     }
     assertKeepsAtMost(LIMIT / LARGE);
+  }
+
+  @Test
+  void valueThatSeveralVersionsShareIsCountedOnce() {
+    apply(put(ONE, LARGE));
+    for (int i = 1; i <= 50; i++) {
+      apply(new Command.SetDeadline(ONE, i));
+    }
+    assertEquals(0, machine.keySpace().floor());
+    assertEquals(0, machine.history().floor());
+
+    apply(put(ONE, 1));
+    assertTrue(machine.keySpace().historyBytes() > LARGE && machine.history().bytes() > LARGE);
   }
 
   @Test
