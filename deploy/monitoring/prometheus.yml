@@ -28,7 +28,7 @@ scrape_configs:
     #   cert_file: certs/client-cert.pem
     #   key_file: certs/client-key.pem
 
-    # For observability.metrics_auth: an API key with the role read. Create it with
+    # For observability.metrics_auth, or if some user has a root: an API key with the role read. Create it with
     #   kvcli apikey create --role read --name prometheus --expires-in 8760h
     # Prometheus 2.x sends the key as a bearer token, which RaftKV accepts as well as X-API-Key.
     # authorization:

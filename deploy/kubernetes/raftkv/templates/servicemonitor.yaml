@@ -19,6 +19,10 @@ spec:
       path: /metrics
       interval: {{ .Values.serviceMonitor.interval }}
       scheme: {{ include "raftkv.scheme" . }}
+      {{- with .Values.serviceMonitor.existingSecret }}
+      authorization:
+        credentials: {name: {{ quote . }}, key: api_key}
+      {{- end }}
       {{- if .Values.tls.enabled }}
       tlsConfig:
         serverName: {{ $name }}.{{ .Release.Namespace }}.svc

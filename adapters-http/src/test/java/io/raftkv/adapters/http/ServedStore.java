@@ -20,6 +20,10 @@ import io.raftkv.application.port.RateLimiter;
 import io.raftkv.application.service.Expiry;
 import io.raftkv.application.service.LogSnapshots;
 import io.raftkv.application.service.ReplicatedStore;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.testkit.LiveStore;
 import io.raftkv.testkit.ScriptedCluster;
@@ -33,6 +37,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -78,6 +83,7 @@ public final class ServedStore implements AutoCloseable {
   public final AccessUseCases useCases;
   private final LiveStore live;
   private final UseCases served;
+  public volatile String metrics = "# EOF\n";
   public volatile @Nullable NodeCondition condition;
   public volatile boolean hasCaughtUp = true;
   public volatile CompletableFuture<Boolean> readable = CompletableFuture.completedFuture(true);
@@ -95,6 +101,7 @@ public final class ServedStore implements AutoCloseable {
     public EdgeOptions edge = EdgeOptions.PLAIN;
     public RateLimiter limiter = RateLimiter.NONE;
     public boolean locked;
+    public boolean openMetrics;
     public @Nullable HttpTls tls = OVER_TLS ? new HttpTls(() -> Certificates.SERVER, false) : null;
 
     public Setup with(Consumer<Setup> change) {
@@ -180,7 +187,7 @@ public final class ServedStore implements AutoCloseable {
             setup.writeTimeout,
             "1.2.3",
             true,
-            setup.locked,
+            setup.locked && !setup.openMetrics,
             setup.clusterToken,
             setup.edge,
             setup.tls,
@@ -204,9 +211,16 @@ public final class ServedStore implements AutoCloseable {
         HttpEndpoint.start(
             options,
             served,
-            () -> "# EOF\n",
+            () -> metrics,
             (method, template, code, nanos, received, sent) ->
                 observed.add(method + " " + template + " " + code + " " + received + " " + sent));
+  }
+
+  /** Adds a shard to the table, by which callers are judged. */
+  public void addShard(String prefix) {
+    KeyRange range = KeyRange.prefix(Key.of(prefix).toByteArray());
+    ShardStep step = new ShardStep.Add(range, Map.of("n1", "host:7000"));
+    var _ = live.groupCommit().submit(new Command.ForShards(step)).join();
   }
 
   /**

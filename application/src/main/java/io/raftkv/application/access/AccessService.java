@@ -338,6 +338,11 @@ public final class AccessService implements AccessControl {
   }
 
   @Override
+  public boolean hasRoots() {
+    return directory.get().hasRoots();
+  }
+
+  @Override
   public long bytesOutside(KeyRange roots) {
     return tenants.bytesOutside(roots);
   }

@@ -106,6 +106,11 @@ public record AnonymousAccess(
   }
 
   @Override
+  public boolean hasRoots() {
+    return strict.hasRoots();
+  }
+
+  @Override
   public long bytesOutside(KeyRange roots) {
     return strict.bytesOutside(roots);
   }

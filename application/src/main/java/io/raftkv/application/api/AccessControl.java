@@ -61,6 +61,11 @@ public interface AccessControl {
     return ShardMap.EMPTY;
   }
 
+  /** Returns whether some user has a root. */
+  default boolean hasRoots() {
+    return false;
+  }
+
   /** Returns the memory for leases, watches and API keys of the users with roots in the range. */
   default long bytesOutside(KeyRange roots) {
     return 0;

@@ -60,6 +60,20 @@ public final class Entrance {
     return !access.shards().live().isEmpty();
   }
 
+  /**
+   * Returns whether a caller of metrics that are open to everybody gets those of single shards. In
+   * a store with tenants, that needs the right to read metrics. Credentials that cannot be judged
+   * at once count as none, because a node without a leader must give metrics, too.
+   */
+  public boolean showsShardMetrics(Credentials credentials, Origin origin) {
+    if (!access.isEnabled() || !access.hasRoots() || !hasShards()) {
+      return true;
+    }
+    return !credentials.equals(Credentials.NONE) // which would count as a failed attempt
+        && access.authenticate(credentials, origin) instanceof AuthReply.Admitted(Caller caller)
+        && access.permit(caller, Action.READ_METRICS, "metrics").equals(Decision.ALLOWED);
+  }
+
   AccessControl access() {
     return access;
   }

@@ -61,7 +61,7 @@ final class KubernetesTest {
       priorityClassName: important
       serviceAccountName: writer-of-backups
       podAnnotations: {team: storage}
-      serviceMonitor: {enabled: true, labels: {release: prometheus}}
+      serviceMonitor: {enabled: true, labels: {release: prometheus}, existingSecret: reader}
       """;
 
   private static List<HasMetadata> usual;
@@ -276,6 +276,7 @@ final class KubernetesTest {
     assertEquals("db-raftkv.db.svc", scraped.getTlsConfig().getServerName());
     assertEquals("certificates", scraped.getTlsConfig().getCa().getSecret().getName());
     assertNotNull(scraped.getTlsConfig().getKeySecret());
+    assertEquals("reader", scraped.getAuthorization().getCredentials().getName());
     var selector = Chart.only(full, ServiceMonitor.class, "db-raftkv").getSpec().getSelector();
     assertEquals(List.of("raftkv-operator"), selector.getMatchExpressions().getFirst().getValues());
     // The alerts expect this name: see deploy/monitoring/rules.

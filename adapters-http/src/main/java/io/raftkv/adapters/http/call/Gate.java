@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Passes HTTP requests through the {@link Entrance}, before their key and body are read. Reads the
  * credentials, and translates the entrance's answers. Thread-safe.
  */
-final class Gate {
+public final class Gate {
   private static final HttpString API_KEY = new HttpString("X-API-Key");
   private static final String CLUSTER_TOKEN_NAME = "X-Cluster-Token";
   private static final HttpString CLUSTER_TOKEN = new HttpString(CLUSTER_TOKEN_NAME);
@@ -106,7 +106,8 @@ final class Gate {
         : RequestFault.of(why);
   }
 
-  private static Credentials credentials(Call call) {
+  /** Returns the credentials that the request carries. */
+  public static Credentials credentials(Call call) {
     HeaderValues keys = call.requestHeaders().get(API_KEY);
     if (keys != null) {
       return keys.size() == 1

@@ -28,11 +28,7 @@ public final class AllRoutes {
     new ImportRoutes(useCases).addTo(routes);
     addLeases(routes);
     addLocks(routes);
-    addNode(
-        routes,
-        options,
-        useCases,
-        new NodeRoutes(useCases.node(), useCases.cluster(), useCases.shards(), metrics));
+    addNode(routes, options, useCases, new NodeRoutes(useCases, metrics));
     if (options.edge().console()) {
       addConsole(routes, new ConsoleRoutes());
     }

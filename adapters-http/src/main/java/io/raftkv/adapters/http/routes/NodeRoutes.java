@@ -2,6 +2,7 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.Gate;
 import io.raftkv.adapters.http.console.ConsoleRoutes;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Leadership;
@@ -10,24 +11,32 @@ import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.edge.Entrance;
+import io.raftkv.application.edge.UseCases;
 import io.undertow.util.Headers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 
 /** Routes that show the state of the node. */
 final class NodeRoutes {
+  /** The samples that have the label shard. Quotes within the value of a label are escaped. */
+  private static final Pattern OF_ONE_SHARD = Pattern.compile("(?m)^.*[{,]shard=\".*\n");
+
+  private final Entrance entrance;
   private final NodeInspection node;
   private final Cluster cluster;
   private final Shards shards;
   private final Supplier<String> metrics;
 
-  NodeRoutes(NodeInspection node, Cluster cluster, Shards shards, Supplier<String> metrics) {
-    this.node = node;
-    this.cluster = cluster;
-    this.shards = shards;
+  NodeRoutes(UseCases useCases, Supplier<String> metrics) {
+    this.entrance = useCases.entrance();
+    this.node = useCases.node();
+    this.cluster = useCases.cluster();
+    this.shards = useCases.shards();
     this.metrics = metrics;
   }
 
@@ -187,11 +196,17 @@ final class NodeRoutes {
   }
 
   void metrics(Call call) {
+    boolean showsShards =
+        call.options().metricsAuth() // then the caller has been judged
+            || entrance.showsShardMetrics(Gate.credentials(call), call.origin());
     call.onWorker(
-        () ->
-            call.send(
-                200,
-                "text/plain; version=0.0.4; charset=utf-8",
-                ByteBuffer.wrap(metrics.get().getBytes(StandardCharsets.UTF_8))));
+        () -> {
+          String all = metrics.get();
+          String shown = showsShards ? all : OF_ONE_SHARD.matcher(all).replaceAll("");
+          call.send(
+              200,
+              "text/plain; version=0.0.4; charset=utf-8",
+              ByteBuffer.wrap(shown.getBytes(StandardCharsets.UTF_8)));
+        });
   }
 }
