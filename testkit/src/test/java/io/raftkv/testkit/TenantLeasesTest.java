@@ -218,7 +218,7 @@ final class TenantLeasesTest {
     assertEquals(1, done(acme.leases().revoke(id)).keys());
   }
 
-  /** Before leases had owners, a root could attach its key to the lease of another one. */
+  /** A root could attach its key to the lease of another one before leases had owners. */
   @Test
   void noRootEndsOrKeepsALeaseThatHasKeysOfAnotherRoot() {
     hasOldMember = true;

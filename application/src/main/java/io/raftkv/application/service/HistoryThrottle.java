@@ -40,7 +40,7 @@ final class HistoryThrottle {
   /** The rate for a group with little memory for history. Ordinary loads stay below it. */
   private static final double LEAST_BYTES_PER_MILLI = (1 << 20) / 1000.0;
 
-  /** How far a root may be ahead of its rate without a delay: a quarter of the history. */
+  /** The lead over its rate that a root may have without a delay: a quarter of the history. */
   private static final long BURST_MILLIS = TURNOVER_MILLIS / 4;
 
   /** The size of a bucket. After a deletion of any size, the next write waits only a second. */
