@@ -51,7 +51,9 @@ final class SlowClientsTest {
     ByteString name = ByteString.copyFromUtf8("job");
     LeaderKey leader =
         elections.campaign(CampaignRequest.newBuilder().setName(name).build()).getLeader();
-    RangeReads reads = new RangeReads(heads, Runnable::run, served.answers, () -> false);
+    RangeReads reads =
+        new RangeReads(
+            heads, Runnable::run, served.answers, () -> false, served.useCases.node()::statistics);
     ScriptedClient<LeaderRequest, LeaderResponse> client = new ScriptedClient<>();
     client.take(1);
     client.open(
