@@ -132,6 +132,18 @@ final class TenantHistoryTest {
     }
   }
 
+  /** The replicated time stands still until the leader's clock has reached it again. */
+  @Test
+  void theLimitHoldsAsBeforeAfterTheClockWasSetBack() {
+    assertAtOnce(beta.put(put(KEY, 1), null));
+    millis.addAndGet(-3_600_000);
+    for (int i = 0; i < 40; i++) {
+      assertAtOnce(acme.put(put(KEY, LARGE), null));
+      millis.addAndGet(260);
+    }
+    assertEquals(OVERLOADED, flood(acme).getLast().getNow(null));
+  }
+
   @Test
   void newKeysAreNotDelayedAndTheirDeletionOnlyDelays() {
     assertAtOnce(beta.put(put(KEY, 1), null));

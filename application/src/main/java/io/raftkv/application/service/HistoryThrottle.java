@@ -137,11 +137,11 @@ final class HistoryThrottle {
       return Permit.FREE; // a root can always delete
     }
     View view = state.view();
-    long now = Math.max(clock.millis(), view.clockMillis()); // this node's clock may be behind
+    long now = clock.millis(); // the replicated time stands still after a clock was set back
     double rate =
         Math.max(LEAST_BYTES_PER_MILLI, (double) state.history().limitBytes() / TURNOVER_MILLIS);
     listRoots();
-    readHistory(view.revision(), now, rate);
+    readHistory(view, now, rate);
     Bucket bucket = buckets.computeIfAbsent(root, _ -> new Bucket());
     bucket.add((double) now, 0);
     long delay = (long) (bucket.emptyAtMillis - now + bucket.bytesUnderWay / rate) - BURST_MILLIS;
@@ -180,14 +180,16 @@ final class HistoryThrottle {
     }
   }
 
-  private void readHistory(long newest, long now, double rate) {
+  private void readHistory(View view, long now, double rate) {
+    long newest = view.revision();
+    long behind = Math.max(0, view.clockMillis() - now); // of this node's clock
     ChangeHistory history = state.history();
     long next = history.afterLeap(Math.max(revision, history.floor()) + 1);
     for (; next <= newest; next = history.afterLeap(next + 1)) {
       Changes changes = history.at(next);
-      if (changes != null && changes.atMillis() + AHEAD_MILLIS_MAX > now) {
+      if (changes != null && changes.atMillis() - behind + AHEAD_MILLIS_MAX > now) {
         for (KeyChange change : changes.changes()) {
-          charge(change.key(), changes.atMillis(), change.approximateBytes() / rate);
+          charge(change.key(), changes.atMillis() - behind, change.approximateBytes() / rate);
         }
       }
     }
