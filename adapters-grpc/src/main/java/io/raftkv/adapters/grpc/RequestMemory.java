@@ -64,16 +64,21 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
       @Override
       public void onMessage(Q message) {
+        boolean isOneOfMany = !call.getMethodDescriptor().getType().clientSendsOneMessage();
+        if (isOneOfMany) {
+          request.stopTimer();
+        }
         if (!request.isRefused) {
           super.onMessage(message);
         }
-        if (!call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+        if (isOneOfMany) {
           request.share.release();
         }
       }
 
       @Override
       public void onHalfClose() {
+        request.stopTimer(); // the only message of a call waits for this
         if (!request.isRefused) {
           super.onHalfClose();
         }
@@ -116,13 +121,6 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     public synchronized void inboundWireSize(long bytes) {
       wireBytes += bytes;
       count();
-      if (arrival == null && wireBytes > ByteBudget.SMALL_BYTES) {
-        arrival = new CompletableFuture<>();
-        var _ =
-            arrival
-                .completeOnTimeout(false, readTimeout.toMillis(), TimeUnit.MILLISECONDS)
-                .thenAccept(this::arrived);
-      }
     }
 
     private synchronized void arrived(boolean isInTime) {
@@ -138,8 +136,18 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     }
 
     private void count() {
-      if (!isRefused && !isClosed && !share.resize(Math.max(wireBytes, plainBytes))) {
+      if (isRefused || isClosed) {
+        return;
+      }
+      long bytes = Math.max(wireBytes, plainBytes);
+      if (!share.resize(bytes)) {
         refuse(Problems.noMemoryForRequest());
+      } else if (arrival == null && bytes > ByteBudget.SMALL_BYTES) {
+        arrival = new CompletableFuture<>();
+        var _ =
+            arrival
+                .completeOnTimeout(false, readTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(this::arrived);
       }
     }
 
@@ -152,11 +160,6 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         refused.close(
             error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
       }
-    }
-
-    @Override
-    public void inboundMessageRead(int number, long wireSize, long plainSize) {
-      stopTimer();
     }
 
     private synchronized void stopTimer() {

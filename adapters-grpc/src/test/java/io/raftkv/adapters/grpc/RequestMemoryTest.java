@@ -22,6 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The memory that request messages take while they arrive. */
 final class RequestMemoryTest {
@@ -64,6 +66,29 @@ final class RequestMemoryTest {
     assertEquals(0, budget.taken());
     listener.onComplete();
     assertTrue(isCancelled.get());
+  }
+
+  /** The call keeps its message, and no handler acts, until the client has ended its request. */
+  @ParameterizedTest
+  @ValueSource(ints = {100, 100_000})
+  void aWholeMessageWithoutTheEndOfItsRequestLosesItsMemory(int wireBytes) throws Exception {
+    ByteBudget budget = new ByteBudget(1 << 20);
+    RequestMemory memory = new RequestMemory(budget, Duration.ofMillis(100), Answer::error);
+    ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
+    ClosableCall call = new ClosableCall();
+    ServerCall.Listener<PutRequest> handler = new ServerCall.Listener<>() {};
+    ServerCall.Listener<PutRequest> listener =
+        tracer
+            .filterContext(Context.ROOT)
+            .call(() -> memory.interceptCall(call, new Metadata(), (_, _) -> handler));
+
+    tracer.inboundWireSize(wireBytes);
+    tracer.inboundMessageRead(0, wireBytes, -1);
+    tracer.inboundUncompressedSize(100_000);
+    listener.onMessage(PutRequest.getDefaultInstance());
+
+    assertEquals("UNAVAILABLE request_timeout", call.closed.get(10, TimeUnit.SECONDS));
+    assertEquals(0, budget.taken());
   }
 
   private static final class ClosableCall extends ServerCall<PutRequest, PutResponse> {
