@@ -98,7 +98,7 @@ final class JsonConnection extends ChannelDuplexHandler {
       Exchange<?, ?> exchange = exchange(context, request);
       if (exchange != null) {
         exchange.start(request);
-      } else if (waiting.isEmpty()) {
+      } else {
         requests.answered();
       }
     } finally {
@@ -162,11 +162,9 @@ final class JsonConnection extends ChannelDuplexHandler {
 
   private void next(ChannelHandlerContext context) {
     current = null;
-    FullHttpRequest request = waiting.poll();
-    if (request != null) {
-      handle(context, request);
-    } else {
-      requests.answered();
+    requests.answered();
+    while (current == null && !waiting.isEmpty()) {
+      handle(context, waiting.remove());
     }
   }
 

@@ -2,13 +2,21 @@ package io.raftkv.adapters.grpc.etcd;
 
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.DecoderResult;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpMessage;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpContent;
 import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpObjectAggregator;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
 import io.raftkv.adapters.grpc.RequestMemory;
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the requests of one connection, and counts their bodies in the node's budget. A refused
@@ -20,8 +28,10 @@ final class JsonRequests extends HttpObjectAggregator {
   private static final int BODY_BYTES_MAX = (KvService.REQUEST_BYTES_MAX + (1 << 19)) / 3 * 4;
 
   private final ByteBudget.Share share;
-  private long unansweredBytes; // of whole requests
-  private long beganNanos;
+  private final Queue<Integer> unanswered = new ArrayDeque<>(); // the sizes of whole requests
+  private long unansweredBytes;
+  private int arrivingBytes;
+  private @Nullable Future<?> timeout;
 
   JsonRequests(ByteBudget budget) {
     super(BODY_BYTES_MAX);
@@ -31,14 +41,30 @@ final class JsonRequests extends HttpObjectAggregator {
   @Override
   protected void aggregate(FullHttpMessage request, HttpContent part) throws Exception {
     super.aggregate(request, part);
-    int bytes = request.content().readableBytes();
-    if (bytes == part.content().readableBytes()) {
-      beganNanos = System.nanoTime();
+    arrivingBytes = request.content().readableBytes();
+    if (!part.content().isReadable()) {
+      return; // the empty last part is a constant, which cannot carry a refusal
     }
-    if (System.nanoTime() - beganNanos > RequestMemory.READ_TIMEOUT.toNanos()) {
-      refuse(part, Problems.requestTooSlow(RequestMemory.READ_TIMEOUT));
-    } else if (!share.resize(unansweredBytes + bytes)) {
+    if (!share.resize(unansweredBytes + arrivingBytes)) {
       refuse(part, Problems.noMemoryForRequest());
+    } else if (timeout == null && !(part instanceof LastHttpContent)) {
+      long millis = RequestMemory.READ_TIMEOUT.toMillis();
+      timeout = ctx().executor().schedule(this::giveUp, millis, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** Ends the arriving request as a refused one. */
+  private @Nullable Void giveUp() throws Exception {
+    HttpContent end = new DefaultLastHttpContent();
+    refuse(end, Problems.requestTooSlow(RequestMemory.READ_TIMEOUT));
+    channelRead(ctx(), end);
+    return null;
+  }
+
+  private void stopTimer() {
+    if (timeout != null) {
+      timeout.cancel(false);
+      timeout = null;
     }
   }
 
@@ -49,17 +75,24 @@ final class JsonRequests extends HttpObjectAggregator {
   @Override
   protected void finishAggregation(FullHttpMessage request) throws Exception {
     super.finishAggregation(request);
-    unansweredBytes += request.content().readableBytes();
+    stopTimer();
+    unanswered.add(arrivingBytes);
+    unansweredBytes += arrivingBytes;
+    arrivingBytes = 0;
   }
 
-  /** Notes that all whole requests have been answered. */
+  /** Notes that the oldest whole request has been answered. */
   void answered() {
-    unansweredBytes = 0;
-    share.release();
+    unansweredBytes -= Objects.requireNonNullElse(unanswered.poll(), 0);
+    var _ = share.resize(unansweredBytes + arrivingBytes);
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) throws Exception {
+    stopTimer();
+    unanswered.clear();
+    unansweredBytes = 0;
+    arrivingBytes = 0;
     share.release();
     super.channelInactive(context);
   }
