@@ -215,11 +215,23 @@ final class LateAttemptsTest extends ShardsTestCase {
               default -> null;
             });
     long shard = split(range("b", "c"));
+    split(range("c", "e"));
+    // All replicas of this shard are new, so its log would take a format that the old node lacks.
+    AtomicInteger fenced = new AtomicInteger();
+    groups.fail(
+        shard,
+        batch -> {
+          if (batch.commands().getFirst() instanceof Command.Once once && once.fence() != null) {
+            fenced.incrementAndGet();
+          }
+          return null;
+        });
     assertInstanceOf(WriteReply.Applied.class, store().put(set("a"), ID).join());
     assertInstanceOf(WriteReply.Applied.class, store().put(set("b"), new RequestId("c", 2)).join());
     RangeDeletionReply deleted = store().deleteRange(EVERYTHING, new RequestId("c", 3)).join();
     assertEquals(2, assertInstanceOf(RangeDeletionReply.Done.class, deleted).keys());
     assertFalse(state(shard).territory().requiresFences());
+    assertEquals(0, fenced.get());
   }
 
   /** The held proposal arrives at a random point among the moves, the retry, and later writes. */

@@ -50,14 +50,14 @@ record DeletionRecord(
     if (route.holders().size() <= 1 && route.former().isEmpty()) {
       return CompletableFuture.completedFuture(DONE); // the outcome has come from the only holder
     }
-    return checkVersions()
+    return checkVersions(delivery.groups())
         .thenCompose(
             reply -> isDone(reply) ? tell(route) : CompletableFuture.completedFuture(reply));
   }
 
   /** Tries a step of the same format in the first group, which knows the versions of all nodes. */
-  private CompletableFuture<WriteReply> checkVersions() {
-    LocalPlace first = LocalPlace.first(delivery.groups());
+  static CompletableFuture<WriteReply> checkVersions(ShardGroups groups) {
+    LocalPlace first = LocalPlace.first(groups);
     return first.group().stateMachine().territory().requiresFences()
         ? CompletableFuture.completedFuture(DONE)
         : first.submit(new Command.ForShards(new ShardStep.RequireFences()));

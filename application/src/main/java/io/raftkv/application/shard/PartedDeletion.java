@@ -44,6 +44,7 @@ final class PartedDeletion {
   private List<KeyRange> left;
   private boolean hasAllPrevious = true;
   private boolean isKnownAsUnfinished;
+  private boolean allKnowFences;
   private long deleted;
   private long revision;
 
@@ -86,7 +87,7 @@ final class PartedDeletion {
     ShardMap map = delivery.groups().map();
     List<Part> parts = partsLeft(map);
     if (id != null && parts.size() > 1 && !isKnownAsUnfinished) {
-      return recall(id)
+      return prepare(id)
           .thenCompose(
               known -> {
                 VisitReply reply = Calls.recalled(call(left, id), known);
@@ -127,9 +128,9 @@ final class PartedDeletion {
     }
     // Only the outcome of the whole request counts the keys of earlier parts.
     boolean isLast = id != null && id.equals(callId);
+    RequestId partOf = isLast || !allKnowFences ? null : id;
     return new StoreCall.DeleteRange(
-        new RangeDeletion(ranges, 0, Math.max(0, room), isLast ? deleted : 0, isLast ? null : id),
-        callId);
+        new RangeDeletion(ranges, 0, Math.max(0, room), isLast ? deleted : 0, partOf), callId);
   }
 
   /** Notes what was deleted, and returns the reply. */
@@ -152,6 +153,20 @@ final class PartedDeletion {
     deleted += keys;
     previous.addAll(values);
     hasAllPrevious &= deletion.previousBytes() == 0 || values.size() == keys;
+  }
+
+  /**
+   * Finds out whether the parts may have fences, and then recalls the request. A shard knows only
+   * the versions of its own replicas, and would take a format that other nodes cannot read.
+   */
+  private CompletableFuture<VisitReply.Recalled> prepare(RequestId request) {
+    return DeletionRecord.checkVersions(delivery.groups())
+        .thenCompose(
+            reply -> {
+              allKnowFences = reply instanceof WriteReply.Applied;
+              Refusal why = reply instanceof WriteReply.Refused no ? no.why() : Refusal.TIMED_OUT;
+              return allKnowFences || why == Refusal.UPGRADING ? recall(request) : refused(why);
+            });
   }
 
   /**
