@@ -15,7 +15,7 @@ FAULTS ?=
 CHAOS = ChaosIT
 
 .PHONY: build run test test-rest test-integration test-chaos soak bench bench-quick bench-cluster bench-cluster-quick \
-	test-chaos-shards test-operator bench-shards bench-shards-quick bench-encryption \
+	test-chaos-shards test-operator test-recipes bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick test-coverage \
 	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages verify fix clean
 
@@ -40,6 +40,9 @@ test-chaos-shards:  ## the same on five nodes, while shards split, merge and mov
 	$(MAKE) test-chaos CHAOS=ShardsIT
 test-operator:      ## run all scenarios of the Kubernetes operator against a real API server; see docs/hacking.md
 	$(MVN) -q verify -pl deploy/operator/tests -am -Dtest=none -Dit.test='io/raftkv/operator/**/*IT' \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+test-recipes:       ## run all recipes of the manual, also the long ones; see docs/hacking.md
+	$(MVN) -q verify -pl bootstrap -am -Dtest=none -Dit.test='*RecipesIT' \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 soak:               ## test random power losses and kills for longer; a failure prints its seed
 	$(MVN) -q verify -pl adapters-storage,bootstrap -am -Dtest=PowerLossTest -Dit.test=KillLoopIT \

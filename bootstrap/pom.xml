@@ -157,6 +157,8 @@
             <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
             <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
           </systemPropertyVariables>
+          <!-- These take some minutes. make test-recipes runs them. -->
+          <excludes><exclude>**/LongRecipesIT.java</exclude><exclude>**/PatroniRecipesIT.java</exclude></excludes>
           <!-- For tests that call the service of the first gRPC clients. -->
           <argLine>@{coverage.jvm} ${brief.jvm} --add-reads ${test.reads},io.raftkv.protocol</argLine>
         </configuration>

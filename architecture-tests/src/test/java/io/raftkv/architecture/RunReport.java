@@ -32,6 +32,7 @@ import org.xml.sax.SAXException;
  */
 final class RunReport {
   private static final Set<String> SCENARIOS = Set.of("OperatorRecoveryIT", "OperatorScenariosIT");
+  private static final Set<String> RECIPES = Set.of("LongRecipesIT", "PatroniRecipesIT");
   private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
   private static final int SLOWEST = 20;
   private static final int LINE_CHARS_MAX = 120;
@@ -80,15 +81,19 @@ final class RunReport {
       System.out.println("- The check of the sources' format needs Maven on Java 21 (JAVA_HOME).");
     }
     if (complete && !report.isComplete()) {
-      System.out.println("This run may leave out only the operator's long scenarios.");
+      System.out.println(
+          "This run may leave out only the operator's scenarios and the long recipes.");
       System.exit(1);
     }
   }
 
-  /** Returns whether every test ran, except the operator's long scenarios. */
+  /** Returns whether every test ran, except the operator's long scenarios and the long recipes. */
   boolean isComplete() {
     return skippedByReason.isEmpty()
-        && expected.stream().allMatch(c -> ran.contains(c) || SCENARIOS.contains(simple(c)));
+        && expected.stream()
+            .filter(c -> !ran.contains(c))
+            .map(RunReport::simple)
+            .allMatch(c -> SCENARIOS.contains(c) || RECIPES.contains(c));
   }
 
   /** Returns the lines that name each reason, and the tests that it kept from running. */
@@ -124,6 +129,9 @@ final class RunReport {
   private String whyNotRun(String name) {
     if (SCENARIOS.contains(name)) {
       return "The operator's long scenarios take half an hour; `make test-operator` runs them.";
+    }
+    if (RECIPES.contains(name)) {
+      return "The manual's long recipes take some minutes; `make test-recipes` runs them.";
     }
     return belongsToVerify(name)
         ? "These were not chosen or not reached; `mvn verify` runs them."

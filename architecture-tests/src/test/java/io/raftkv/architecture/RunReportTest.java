@@ -24,7 +24,8 @@ final class RunReportTest {
     write("pom.xml", "<module>m</module>");
     write(".mvn/core-tests.txt", "**/CoreIT.java");
     write(".mvn/slow-unit-tests.txt", "**/SlowTest.java");
-    for (String name : List.of("UnitTest", "CoreIT", "LongIT", "OperatorRecoveryIT")) {
+    for (String name :
+        List.of("UnitTest", "CoreIT", "LongIT", "OperatorRecoveryIT", "LongRecipesIT")) {
       write("m/src/test/java/p/" + name + ".java", "class " + name + " {}");
     }
     write("m/src/test/java/p/BaseTest.java", "abstract class BaseTest {}");
@@ -42,6 +43,8 @@ final class RunReportTest {
         """
 
         Left out of this run:
+        - The manual's long recipes take some minutes; `make test-recipes` runs them.
+            LongRecipesIT
         - The operator's long scenarios take half an hour; `make test-operator` runs them.
             OperatorRecoveryIT
         - These need more time, root or other programs; `make test-rest` runs them.

@@ -58,6 +58,16 @@ public final class Distribution {
     return command;
   }
 
+  /** Returns the flags for {@code KVTOOL_OPTS} that let the tools use the server's AOT cache. */
+  static String toolFlags() {
+    List<String> flags = new ArrayList<>(JAVA.subList(1, JAVA.size()));
+    flags.add("--enable-native-access=org.apache.ratis,io.grpc.netty.shaded");
+    if (Files.exists(LIB.resolve("raftkv.aot"))) {
+      flags.add("-XX:AOTCache=" + LIB.resolve("raftkv.aot"));
+    }
+    return String.join(" ", flags);
+  }
+
   /** Returns the command of kvcli without its arguments. */
   static List<String> kvcli() {
     String home = "JAVA_HOME=" + System.getProperty("java.home");

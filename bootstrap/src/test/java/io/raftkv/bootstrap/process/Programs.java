@@ -15,13 +15,13 @@ public final class Programs {
   /**
    * Skips the test if the program is missing.
    *
-   * @param debianPackage the Debian package that contains the program
+   * @param packageName the program's package in Debian, or else in conda-forge
    */
-  public static void require(String program, String debianPackage) {
+  public static void require(String program, String packageName) {
     boolean found =
         Arrays.stream(System.getenv("PATH").split(File.pathSeparator))
             .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
-    String message = program + " is not on the PATH; Debian's package " + debianPackage + " has it";
+    String message = program + " is not on the PATH; the package " + packageName + " has it";
     Assumptions.assumeTrue(found, message);
   }
 }

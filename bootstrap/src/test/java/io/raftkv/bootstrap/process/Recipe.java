@@ -26,7 +26,8 @@ record Recipe(String command, @Nullable String shown) {
 
   /** The parts of an output that differ from run to run. */
   private static final String VARYING =
-      "(?<gap>…|\\.\\.\\.)|(?<id>\\b[0-9a-f]{14,16}\\b|(?<=token\":)\\d+|\\b[0-9a-f-]{36}\\b)|(?<space>\\s+)"
+      "(?<gap>…|\\.\\.\\.)|(?<id>\\b[0-9a-f]{14,16}\\b|(?<=token\":)\\d+|\\b[0-9a-f-]{36}\\b|age1\\w{58})"
+          + "|(?<space>\\s+)|(?<=(?:remaining|timestamp)_millis\": \")\\d+"
           + "|(?<state>follower|candidate)(?=\",\"leader\":\"\")"
           + "|(?<hex>\\b(?=[a-f]*\\d)(?=\\d*[a-f])(?:[0-9a-f]{4}){1,8}\\b)|\\d[\\d-]{7,9}T[\\d:.]+Z"
           + "|(?<=(?:revision|token|index|id|seconds|ttl|remaining|expires in|expires_at)[\": ]{1,3})"
@@ -89,7 +90,7 @@ record Recipe(String command, @Nullable String shown) {
       pattern.append(Pattern.quote(shown.substring(end, varying.start())));
       if (varying.group("id") != null) {
         ids.add(varying.group());
-        pattern.append("([0-9a-f-]+)");
+        pattern.append("([0-9a-f-]+|age1\\w+)");
       } else if (varying.group("state") != null) {
         pattern.append("(?:follower|candidate)"); // a node without a leader alternates
       } else if (varying.group("hex") != null) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.bootstrap.cluster.Await;
 import java.io.IOException;
@@ -30,10 +31,11 @@ final class RecipeShell implements AutoCloseable {
   /** Addresses and folders of the manual, which a test must replace with its own. */
   private static final Pattern FOREIGN =
       Pattern.compile(
-          "localhost|\\.example|=:\\d|(127\\.0\\.0\\.1|db\\d):\\d{4}\\b|s3://|\\b(sudo|ssh) |[ =:]/(etc|var|opt|usr)/");
+          "localhost|\\.example|=:\\d|(127\\.0\\.0\\.1|db\\d):\\d{4}\\b|s3://(?!.*s3-endpoint)|\\b(sudo|ssh) |[ =:]/(etc|var|opt|usr)/");
 
   /** The outputs that come with an exit code other than 0. */
-  private static final Pattern FAILURE = Pattern.compile("^(Error|kvstore):|\ndamaged:");
+  private static final Pattern FAILURE =
+      Pattern.compile("^(Error|ERROR|kvstore):|\n(damaged:|fail )");
 
   /** The start of each script. Variables last from one script to the next. */
   private static final String PROLOGUE =
@@ -52,10 +54,28 @@ final class RecipeShell implements AutoCloseable {
     this.folder = folder;
     Files.writeString(
         folder.resolve("variables"),
-        "RAFTKV_SERVER=%s RAFTKV_API_KEY=%s JAVA_HOME='%s' PATH='%s:%s':$PATH"
+        "RAFTKV_SERVER=%s RAFTKV_API_KEY=%s JAVA_HOME='%s' PATH='%s:%s':$PATH KVTOOL_OPTS='%s'"
             .formatted(
-                server, apiKey, ServerProcess.javaHome(), folder, Distribution.FOLDER + "/bin"));
+                server,
+                apiKey,
+                ServerProcess.javaHome(),
+                folder,
+                Distribution.FOLDER + "/bin",
+                Distribution.toolFlags()));
     replace("localhost:8080", server);
+  }
+
+  /** Keeps the recipes in which this pattern occurs. Another test runs the others. */
+  RecipeShell only(String pattern) {
+    left.removeIf(recipe -> !Pattern.compile(pattern).matcher(recipe.command()).find());
+    assertFalse(left.isEmpty(), "no recipe contains " + pattern);
+    return this;
+  }
+
+  /** Drops the recipes in which this pattern occurs. Another test runs them. */
+  RecipeShell without(String pattern) {
+    left.removeIf(recipe -> Pattern.compile(pattern).matcher(recipe.command()).find());
+    return this;
   }
 
   /** Replaces a text in all later recipes and their output. */
@@ -132,6 +152,24 @@ final class RecipeShell implements AutoCloseable {
     }
   }
 
+  /** Runs the recipes up to the block with this text, whose output must contain the pattern. */
+  void run(String text, String pattern) throws IOException, InterruptedException {
+    String output = prepare(take(text));
+    assertTrue(Pattern.compile(pattern).matcher(output).find(), text + " printed\n" + output);
+  }
+
+  /** Runs the next recipe, of whose output the page shows an excerpt. Numbers may differ. */
+  void runExcerpt(String linesNotCompared) throws IOException, InterruptedException {
+    Recipe recipe = left.removeFirst();
+    String lines =
+        String.valueOf(recipe.shown())
+            .lines()
+            .filter(line -> !line.matches(linesNotCompared))
+            .collect(joining(" ...\n", "...\n", " ..."));
+    left.addFirst(new Recipe(recipe.command(), lines));
+    runNext(true);
+  }
+
   private Path fileOf(Recipe cat) {
     return folder.resolve(cat.command().substring("cat ".length()));
   }
@@ -151,7 +189,9 @@ final class RecipeShell implements AutoCloseable {
 
   /** Repeats commands of the test until they succeed. */
   void await(String script) throws IOException, InterruptedException {
-    prepare("until %s; do ((SECONDS < 60)); sleep 0.1; done".formatted(script));
+    prepare(
+        "until last=$({ %s; } 2>&1); do ((SECONDS < 60)) || { echo \"$last\"; exit 1; }; sleep 0.2; done"
+            .formatted(script));
   }
 
   /** A recipe that runs until it is stopped. */

@@ -24,7 +24,26 @@ import java.util.concurrent.Future;
  */
 final class RecipeSite implements AutoCloseable {
   /** The pages that run on a site. */
-  static final Set<String> PAGES = Set.of("backup.md", "cluster.md", "encryption.md");
+  static final Set<String> PAGES =
+      Set.of(
+          "backup.md",
+          "cluster.md",
+          "configuration.md",
+          "deployment.md",
+          "encryption.md",
+          "etcd.md",
+          "grpc.md",
+          "health.md",
+          "monitoring.md",
+          "operations.md",
+          "patroni.md",
+          "runbook.md",
+          "security.md",
+          "shard-operations.md",
+          "shards.md",
+          "tools.md",
+          "transactions-and-watches.md",
+          "upgrades.md");
 
   static final String JOIN = " --raft.join-addr=http://127.0.0.1:8081";
 
@@ -48,6 +67,8 @@ final class RecipeSite implements AutoCloseable {
       }
       addresses.put("127.0.0.1:909" + n, freeAddress());
     }
+    addresses.put("localhost:9090", address("127.0.0.1:9091"));
+    addresses.put("127.0.0.1:2379", freeAddress());
   }
 
   static String freeAddress() {
@@ -70,8 +91,8 @@ final class RecipeSite implements AutoCloseable {
     page.prepare(
         """
         RAFTKV_SERVER__HTTP_ADDR=127.0.0.1:8081 RAFTKV_SERVER__GRPC_ADDR=127.0.0.1:9091
-        RAFTKV_TIMEOUT=60s CURL_FLAGS=--fail-with-body
-        KVSTORE_OPTS=-XX:TieredStopAtLevel=1 KVTOOL_OPTS=-XX:TieredStopAtLevel=1
+        RAFTKV_TIMEOUT=60s CURL_FLAGS=--fail-with-body ETCDCTL_ENDPOINTS=127.0.0.1:2379
+        KVSTORE_OPTS='-Xmx512m -XX:TieredStopAtLevel=1'
         """);
     return page;
   }
@@ -91,7 +112,9 @@ final class RecipeSite implements AutoCloseable {
         "--storage.data-dir=data --server.http-addr=127.0.0.1:8081 --server.grpc-addr=127.0.0.1:9091";
     page.prepare("kvstore() { printf '%%s\\n' %s \"$@\"; }\n%s".formatted(defaults, command))
         .lines()
-        .map(flag -> flag.replaceFirst("(data-dir=|backup.to=|=file:)(?!/)", "$1" + folder + "/"))
+        .map(
+            flag ->
+                flag.replaceFirst("(data-dir=|backup.to=|=file:)(?!/|s3:)", "$1" + folder + "/"))
         .forEach(flag -> flags.put(flag.split("=", 2)[0], flag));
     // A start may wait for other nodes.
     nodes.put(
@@ -109,6 +132,32 @@ final class RecipeSite implements AutoCloseable {
                 RecipeShell.PATIENCE,
                 id + " is ready; see " + InProcessServer.LOG,
                 () -> node.isDone() && node.join().notReady() == null));
+  }
+
+  /** Starts a cluster of the nodes n1 to n3, which n1 leads. */
+  void form(RecipeShell page, String flags) throws IOException, InterruptedException {
+    serve(page, node(1) + " --raft.bootstrap" + flags);
+    serve(page, node(2) + JOIN + flags);
+    serve(page, node(3) + JOIN + flags);
+  }
+
+  /** Starts etcd itself at the manual's address of etcd. Closing the page ends it. */
+  void startEtcd(RecipeShell page) throws IOException, InterruptedException {
+    page.launch(
+        ("exec etcd --listen-client-urls=%1$s --advertise-client-urls=%1$s --listen-peer-urls=%2$s"
+                + " --initial-advertise-peer-urls=%2$s --initial-cluster=default=%2$s")
+            .formatted("http://" + address("127.0.0.1:2379"), "http://" + freeAddress()));
+    page.await("etcdctl endpoint health");
+  }
+
+  /** Copies the files of a clone that recipes use or change, and links its build. */
+  static void cloneSources(RecipeShell page) throws IOException, InterruptedException {
+    page.prepare(
+        """
+        tar -C '%1$s' -c Makefile pom.xml deploy/{certs.sh,raft-cluster.sh,haproxy,monitoring} | tar -x
+        ln -s '%1$s/bootstrap' bootstrap
+        """
+            .formatted(Recipe.MANUAL.toRealPath().getParent()));
   }
 
   /** Writes a key at n1. */

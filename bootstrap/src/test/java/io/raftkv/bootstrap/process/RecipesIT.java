@@ -14,9 +14,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -35,7 +33,7 @@ final class RecipesIT {
   private static final String KEYS = "localhost:8080/keys/";
 
   /** The pages that run here. */
-  private static final Set<String> RUN =
+  static final Set<String> RUN =
       Set.of(
           "http-api.md",
           "kvcli.md",
@@ -44,6 +42,7 @@ final class RecipesIT {
           "service-registration.md",
           "transactions-and-watches.md");
 
+  private final String etcdAddress = RecipeSite.freeAddress();
   private ServerProcess server;
   private String address;
   @TempDir private Path folder;
@@ -53,6 +52,7 @@ final class RecipesIT {
     server =
         ServerProcess.start(
             data,
+            "--etcd.addr=" + etcdAddress,
             "--auth.enabled",
             "--auth.jwt-secret=the secret of tokens in this test",
             "--auth.admin-key=" + KEY);
@@ -74,25 +74,6 @@ final class RecipesIT {
 
   private static String put(String key, String value) {
     return "curl -f -X PUT -d '%s' %s%s\n".formatted(value, KEYS, key.replace("/", "%2F"));
-  }
-
-  @Test
-  void eachOtherRecipeIsListedWithWhatItNeeds() throws IOException {
-    for (Recipe.NotRun line : Recipe.NotRun.all()) {
-      assertEquals(
-          line.count(), Recipe.of(line.page()).stream().filter(line::names).count(), line + "");
-    }
-    try (Stream<Path> files = Files.list(Recipe.MANUAL)) {
-      for (String page : files.map(file -> file.getFileName().toString()).toList()) {
-        // .ci/walk runs the first page; the commands of the second build and test the project.
-        if (page.endsWith(".md")
-            && !Set.of("getting-started.md", "hacking.md").contains(page)
-            && !RUN.contains(page)
-            && !RecipeSite.PAGES.contains(page)) {
-          assertEquals(List.of(), Recipe.toRun(page), "run it, or list it in recipes-not-run.txt");
-        }
-      }
-    }
   }
 
   @Test
@@ -119,7 +100,7 @@ final class RecipesIT {
 
   @Test
   void transactionsAndWatches() throws Exception {
-    try (RecipeShell page = open("transactions-and-watches.md")) {
+    try (RecipeShell page = open("transactions-and-watches.md").without("grpcurl")) {
       page.runUntil("--data one");
       page.replace("Last-Event-ID: 2", "Last-Event-ID: " + revision(page));
       page.start("send_initial_value").awaitShown();
@@ -251,7 +232,8 @@ final class RecipesIT {
 
   @Test
   void security() throws Exception {
-    try (RecipeShell page = open("security.md")) {
+    Programs.require("etcdctl", "etcd-client");
+    try (RecipeShell page = open("security.md").without(LongRecipesIT.CERTIFICATES)) {
       page.prepare(
           """
           curl -f localhost:8080/auth/users -d '{"username":"boss","password":"a long password","role":"admin"}'
@@ -260,9 +242,13 @@ final class RecipesIT {
       String typed = " --password-stdin <<<'a long password'";
       page.replace("login admin", "login boss" + typed);
       page.replace("add ann", "add ann" + typed);
+      page.replace("add acme", "add acme" + typed);
+      page.replace("acme:PASSWORD", "'acme:a long password' --endpoints " + etcdAddress);
       page.replace("apikey list", "apikey list | tee keys");
       page.replace("revoke ID", "revoke $(grep ' ci$' keys | head -1 | cut -d' ' -f1)");
       page.runRest();
+      assertEquals(
+          "hello", page.prepare("RAFTKV_API_KEY=%s curl %stenants/acme/motd".formatted(KEY, KEYS)));
     }
   }
 }
