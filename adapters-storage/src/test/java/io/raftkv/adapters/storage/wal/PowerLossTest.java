@@ -69,6 +69,11 @@ final class PowerLossTest {
     run(encrypted ? UNSYNCED_HISTORIES / ENCRYPTED_SHARE : UNSYNCED_HISTORIES, false);
   }
 
+  @Test
+  void writesInDoubtMayFollowErasedOnes() throws IOException {
+    new History(14_078_449_009_606L, true, encrypted).run();
+  }
+
   private void run(int histories, boolean syncOnWrite) {
     Long only = Long.getLong("raftkv.seed");
     long first = only == null ? System.nanoTime() : only;
@@ -251,6 +256,12 @@ final class PowerLossTest {
       entries.forEach(open()::add);
       open().flush();
       open().snapshotEnded();
+      if (entries.stream().anyMatch(e -> !(e.reply().getNow(null) instanceof AppendReply.Refused))) {
+        // A write that a full disk interrupted is erased before the next write.
+        assertTrue(
+            inDoubt.isEmpty() || disk.copiesOnWrite(), "nothing is written behind what is in doubt");
+        inDoubt.clear();
+      }
       entries.forEach(this::recordReply);
     }
 
@@ -269,11 +280,7 @@ final class PowerLossTest {
       assertTrue(entry.reply().isDone(), "every append is answered");
       switch (entry.reply().join()) {
         case AppendReply.Applied(long index, var _) -> {
-          // A write that a full disk interrupted is erased before the next write.
-          assertTrue(
-              inDoubt.isEmpty() || disk.copiesOnWrite(),
-              "nothing is acknowledged behind what is in doubt");
-          inDoubt.clear();
+          assertTrue(inDoubt.isEmpty(), "nothing is acknowledged behind what is in doubt");
           acknowledged.add(entry.batch());
           assertEquals(acknowledged.size(), index);
           if (options.syncOnWrite()) {
