@@ -17,7 +17,7 @@ CHAOS = ChaosIT
 .PHONY: build run test test-rest test-integration test-chaos soak bench bench-quick bench-cluster bench-cluster-quick \
 	test-chaos-shards test-operator test-recipes bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick test-coverage \
-	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages verify fix clean
+	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean
 
 build:              ## build the server and kvcli in bootstrap/target, if a source has changed
 	$(MVN) -q -Prun -Draftkv.flags=--version
@@ -25,6 +25,8 @@ run:                ## build and start a server on port 8080
 	$(MVN) -q -Prun
 test:               ## run the linters and the quick unit tests
 	$(MVN) test
+lint:               ## run only Error Prone and NullAway
+	$(MVN) -q test -pl architecture-tests -am -Dtest=LintTest -Dsurefire.failIfNoSpecifiedTests=false
 verify:             ## the same, and a core of the tests on real processes; needs only a JDK
 	$(MVN) verify
 test-rest:          ## run all other tests; as root, installs what they need

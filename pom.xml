@@ -112,7 +112,6 @@
 
     <!-- Static checks. -->
     <error-prone.version>2.52.0</error-prone.version>
-    <error-prone.unused>-Xep:FloggerArgumentToString:OFF -Xep:TruthIncompatibleType:OFF -Xep:TruthAssertExpected:OFF -Xep:FutureTransformAsync:OFF -Xep:CheckNotNullMultipleTimes:OFF -Xep:ASTHelpersSuggestions:OFF -Xep:PrivateSecurityContractProtoAccess:OFF -Xep:JodaPlusMinusLong:OFF -Xep:JodaToSelf:OFF -Xep:RxReturnValueIgnored:OFF</error-prone.unused>
     <nullaway.version>0.14.3</nullaway.version>
     <!-- Later versions fail with Spotless 3.11.0. -->
     <google-java-format.version>1.35.0</google-java-format.version>
@@ -509,98 +508,21 @@
         </plugins>
       </build>
     </profile>
-    <!-- Error Prone and NullAway belong to the tests: they take three times as long as the compiler itself. -->
+    <!-- Writes down each module's libraries for LintTest, which runs Error Prone and NullAway. -->
     <profile>
       <id>lint</id>
       <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
       <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.children="append">
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <!--
-                    Disables the slowest checks for libraries that are not used here, which saves a tenth of the compile
-                    time.
-                  -->
-                  <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepExcludedPaths:.*/target/generated-.* ${error-prone.unused}</arg>
-                  <!-- Error Prone needs access to javac's syntax trees. -->
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                  <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                  <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                  <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-                </compilerArgs>
-                <annotationProcessorPaths>
-                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
-                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-                </annotationProcessorPaths>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <!--
-      The compiler does not look at a source again whose class is up to date. So a build without linters marks its
-      results, and the next build with linters deletes their classes.
-    -->
-    <profile>
-      <id>mark-unlinted</id>
-      <activation><property><name>maven.test.skip</name><value>true</value></property></activation>
-      <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-resources-plugin</artifactId>
+            <artifactId>maven-dependency-plugin</artifactId>
             <executions>
               <execution>
-                <id>mark-unlinted</id>
-                <phase>initialize</phase>
-                <goals><goal>copy-resources</goal></goals>
-                <configuration>
-                  <resources><resource><directory>${project.basedir}</directory><includes><include>pom.xml</include></includes></resource></resources>
-                  <outputDirectory>${project.build.directory}/unlinted</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>delete-unlinted</id>
-      <activation><file><exists>target/unlinted/pom.xml</exists></file></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-clean-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>delete-unlinted</id>
-                <phase>initialize</phase>
-                <goals><goal>clean</goal></goals>
-                <configuration>
-                  <skip>${maven.test.skip}</skip>
-                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
-                  <filesets>
-                    <fileset>
-                      <directory>${project.build.directory}</directory>
-                      <includes><include>*classes/io/raftkv/**/*.class</include><include>unlinted/**</include></includes>
-                    </fileset>
-                  </filesets>
-                </configuration>
+                <id>test-class-path</id>
+                <phase>process-test-classes</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration><outputFile>${project.build.directory}/test-class-path</outputFile></configuration>
               </execution>
             </executions>
           </plugin>

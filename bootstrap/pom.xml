@@ -45,7 +45,7 @@
           <execution>
             <id>default-compile</id>
             <configuration>
-              <annotationProcessorPaths combine.children="append">
+              <annotationProcessorPaths>
                 <path><groupId>com.google.dagger</groupId><artifactId>dagger-compiler</artifactId><version>${dagger.version}</version></path>
               </annotationProcessorPaths>
             </configuration>
@@ -73,7 +73,6 @@
               <outputDirectory>${project.build.directory}/launcher-classes</outputDirectory>
               <generatedSourcesDirectory>${project.build.directory}/generated-sources/launcher</generatedSourcesDirectory>
               <compilerArgs combine.self="override"><arg>-Xlint:all,-options</arg><arg>-Werror</arg></compilerArgs>
-              <annotationProcessorPaths combine.self="override"/>
               <proc>none</proc>
             </configuration>
           </execution>

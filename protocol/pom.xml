@@ -56,7 +56,6 @@
         <configuration>
           <!-- No checks for generated code. -->
           <compilerArgs combine.self="override"><arg>-Xlint:none</arg></compilerArgs>
-          <annotationProcessorPaths combine.self="override"/>
           <proc>none</proc>
         </configuration>
       </plugin>

@@ -55,7 +55,6 @@
             No static checks for this module. They would also see the merged classes a second time, on the class path.
           -->
           <compilerArgs combine.self="override"/>
-          <annotationProcessorPaths combine.self="override"/>
           <fork>false</fork>
           <proc>none</proc>
         </configuration>

@@ -1,0 +1,133 @@
+package io.raftkv.architecture;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.errorprone.ErrorProneJavaCompiler;
+import com.google.errorprone.scanner.BuiltInCheckerSuppliers;
+import com.google.errorprone.scanner.ScannerSupplier;
+import com.uber.nullaway.NullAway;
+import java.io.File;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.JavaCompiler;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/**
+ * Checks the sources of all modules with Error Prone and NullAway. As plugins of Maven's compiler,
+ * they would be loaded and warmed up anew for each module, which takes most of their time.
+ */
+@Execution(ExecutionMode.CONCURRENT)
+final class LintTest {
+  /** The checks for libraries that are not used here. */
+  private static final Pattern UNUSED =
+      Pattern.compile("(ASTHelpers|AutoValue|Flogger|Guice|Joda|Rx|Truth)[A-Z].*");
+
+  private static final ScannerSupplier CHECKS =
+      BuiltInCheckerSuppliers.defaultChecks()
+          .filter(check -> !UNUSED.matcher(check.canonicalName()).matches())
+          .plus(ScannerSupplier.fromBugCheckerClasses(NullAway.class));
+
+  private static final List<String> OPTIONS =
+      List.of(
+          "-proc:none",
+          "-XDcompilePolicy=simple",
+          "-XDaddTypeAnnotationsToSymbol=true",
+          "--should-stop=ifError=FLOW",
+          "--should-stop=ifNoError=FLOW", // writes no classes
+          "-Xep:NullAway:ERROR",
+          "-XepOpt:NullAway:AnnotatedPackages=io.raftkv",
+          "-XepOpt:NullAway:UnannotatedSubPackages=io.raftkv.launcher",
+          "-XepOpt:NullAway:JSpecifyMode=true");
+
+  /** The sources that Maven compiles, except those of Ratis and the launcher for Java 8. */
+  private static final Pattern LINTED =
+      Pattern.compile(
+          "(?!adapters-raft/ratis/)(?<module>.+)/src/"
+              + "(?<folder>main/java|test/java|layer/java|launcher/java25|run)/(?!module-info).*");
+
+  private static final Pattern RELEASE = Pattern.compile("<maven.compiler.release>(\\d+)<");
+
+  /** The sources of a module that are written for one release of Java. */
+  private record Unit(Path module, String release) {}
+
+  @TestFactory
+  Stream<DynamicTest> noModuleHasAFinding() throws IOException {
+    Map<Unit, List<Path>> units = new LinkedHashMap<>();
+    for (Path source : House.sources()) {
+      Matcher path = LINTED.matcher(House.ROOT.relativize(source).toString());
+      if (path.matches()) {
+        Path module = House.ROOT.resolve(path.group("module"));
+        String release = releaseOf(path.group("folder").equals("main/java") ? module : House.ROOT);
+        units.computeIfAbsent(new Unit(module, release), _ -> new ArrayList<>()).add(source);
+      }
+    }
+    assertTrue(units.size() >= House.FOLDERS.size(), units.keySet().toString());
+    return units.entrySet().stream()
+        .sorted(Comparator.comparingInt(unit -> -unit.getValue().size()))
+        .map(
+            unit ->
+                DynamicTest.dynamicTest(
+                    unit.getKey().toString(),
+                    () -> assertEquals("", findings(unit.getKey(), unit.getValue()))));
+  }
+
+  @Test
+  void bothLintersFindMistakes(@TempDir Path folder) throws IOException {
+    Path wrong =
+        Files.writeString(
+            folder.resolve("Wrong.java"),
+            """
+            package io.raftkv.domain;
+            final class Wrong {
+              private int size;
+              String name() { return null; }
+            }
+            """);
+    String findings = findings(new Unit(House.ROOT.resolve("domain"), releaseOf(House.ROOT)), List.of(wrong));
+    assertTrue(findings.contains("[NullAway]") && findings.contains("[UnusedVariable]"), findings);
+  }
+
+  private static String releaseOf(Path module) throws IOException {
+    Matcher release = RELEASE.matcher(Files.readString(module.resolve("pom.xml")));
+    return release.find() ? release.group(1) : releaseOf(House.ROOT);
+  }
+
+  /** Returns the warnings and errors as the compiler prints them. */
+  private static String findings(Unit unit, List<Path> sources) throws IOException {
+    Path target = unit.module().resolve("target");
+    String classPath =
+        String.join(
+            File.pathSeparator,
+            target.resolve("classes").toString(),
+            Files.readString(target.resolve("test-class-path")));
+    List<String> options =
+        Stream.concat(
+                OPTIONS.stream(),
+                Stream.of("--release", unit.release(), "-cp", classPath))
+            .toList();
+    JavaCompiler compiler = new ErrorProneJavaCompiler(CHECKS);
+    StringWriter output = new StringWriter();
+    try (var files = compiler.getStandardFileManager(null, null, UTF_8)) {
+      var units = files.getJavaFileObjectsFromPaths(sources);
+      boolean passed = compiler.getTask(output, files, null, options, null, units).call();
+      return passed ? output.toString() : "failed: " + output;
+    }
+  }
+}
