@@ -19,15 +19,6 @@
   </properties>
 
   <dependencies>
-    <!-- The tests use no classes of these modules. They run the distributions, which must be built first. -->
-    <dependency>
-      <groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.raftkv</groupId><artifactId>raftkv-operator</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
     <dependency>
       <groupId>io.fabric8</groupId><artifactId>kubernetes-client</artifactId><version>${kubernetes-model.version}</version><scope>test</scope>
       <exclusions><exclusion><groupId>io.fabric8</groupId><artifactId>kubernetes-httpclient-vertx</artifactId></exclusion></exclusions>
@@ -65,4 +56,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- With -Draftkv.built, this module runs alone, on the distributions of an earlier build. -->
+    <profile>
+      <id>distributions</id>
+      <activation><property><name>!raftkv.built</name></property></activation>
+      <dependencies>
+        <!-- The tests use no classes of these modules. They run the distributions, which must be built first. -->
+        <dependency>
+          <groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>io.raftkv</groupId><artifactId>raftkv-operator</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

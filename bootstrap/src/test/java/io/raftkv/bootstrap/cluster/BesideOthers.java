@@ -9,7 +9,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Marks a test class that may run while others run: it mostly waits, or nothing disturbs it. Only
+ * Marks a unit test that may run while others run: it mostly waits, or nothing disturbs it. Only
  * one such class runs at a time.
  */
 @Target(ElementType.TYPE)

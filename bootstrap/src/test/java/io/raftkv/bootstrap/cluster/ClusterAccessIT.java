@@ -25,7 +25,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests access control on three nodes with TLS. Each test begins with healthy nodes. */
-@BesideOthers
 final class ClusterAccessIT {
   private static final String JWT_SECRET = "Zr8mS1xkTq3vWb6yNc0dLfHgPj5uAe2o";
   private static final String OTHER_SECRET = "Qw2nB7vXc5mLk9jHg3fDs8aPo4iUy6tR";

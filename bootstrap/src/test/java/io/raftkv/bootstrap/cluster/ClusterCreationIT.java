@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests how nodes form a cluster, and that nodes with other settings or data stay out of it. */
-@BesideOthers
 final class ClusterCreationIT {
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests three nodes that are killed, paused and stopped. Each test begins with healthy nodes. */
-@BesideOthers
 final class FailoverIT {
   private static final Duration AIM = Duration.ofSeconds(3);
   private static final Duration DEADLINE = Duration.ofSeconds(3);

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a leader whose disk hangs for a while without errors. */
-@BesideOthers
 final class HungDiskIT {
   private static final int DISK_MIB = 256;
 

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests a cluster that grows to three nodes, and from which nodes are removed. */
-@BesideOthers
 final class MembershipIT {
   @RegisterExtension final Clusters clusters = new Clusters();
   private ClusterProcesses cluster;

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests three nodes that are cut off from each other, while clients reach all of them. Each test
  * begins with healthy nodes. Skipped if network namespaces are not available.
  */
-@BesideOthers
 final class PartitionIT {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
   private static final Duration HEALING = Duration.ofSeconds(20);

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Restarts and kills nodes while clients follow the API's contract. Some clients know the nodes,
  * and others use HAProxy.
  */
-@BesideOthers
 final class RollingRestartIT {
   /** The time until HAProxy notices a dead node: two checks, a second apart, on a busy machine. */
   private static final Duration DETECTION = Duration.ofSeconds(5);

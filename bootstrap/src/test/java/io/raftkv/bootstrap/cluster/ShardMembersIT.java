@@ -17,7 +17,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the life of replicas on five nodes, of which three have each shard. */
-@BesideOthers
 @Timeout(value = 10, unit = TimeUnit.MINUTES) // each wait has a deadline of its own
 final class ShardMembersIT {
   private static final String ADMIN_KEY = "rftkv_of-the-configuration-4711";

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A user with a shard of its own, at a node without that shard, before and after a restore. */
-@BesideOthers
 final class TenantIT {
   private static final String ADMIN_KEY = "the-key-of-the-first-admin-of-this-test";
   private static final String PASSWORD = "password-of-acme";

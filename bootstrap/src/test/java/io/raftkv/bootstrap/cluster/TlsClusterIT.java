@@ -34,7 +34,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three nodes that accept only TLS. Each test begins with healthy nodes. */
-@BesideOthers
 final class TlsClusterIT {
   private static final int TIMEOUT_MILLIS = 10_000;
   private static final Pattern RENEWED = Pattern.compile("TLS uses the new files");

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Watches at a restarted node. Kubernetes relies on them: an API server would otherwise list all
  * objects anew.
  */
-@BesideOthers
 final class WatchesAfterRestartIT {
   @RegisterExtension final Clusters clusters = new Clusters();
 

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.robothy.s3.rest.LocalS3;
 import com.robothy.s3.rest.bootstrap.LocalS3Mode;
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.bootstrap.process.LocalCluster.Content;
 import io.raftkv.bootstrap.process.LocalCluster.Node;
 import java.io.IOException;
@@ -35,7 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests a cluster's scheduled backups to S3-compatible storage, and restores one as a new cluster.
  */
-@BesideOthers
 final class BackupIT {
   static final String PUBLIC = "age1s7n9685dwqnc39e2u9r807rw0tvern8sanxmpxd8njtwvzxag3jsvza7cy";
   static final String SECRET =

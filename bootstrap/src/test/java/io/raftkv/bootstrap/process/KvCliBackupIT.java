@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.bootstrap.process.KvCliProcess.Ended;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Snapshots and backups by kvcli. A backup's file gets its name once it is complete; a failed
  * backup leaves no file.
  */
-@BesideOthers
 final class KvCliBackupIT {
   @TempDir Path folder;
   private Path file;

@@ -3,7 +3,6 @@ package io.raftkv.bootstrap.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.bootstrap.process.KvCliProcess.Ended;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keys move from RaftKV to a real etcd and back, with their leases. */
-@BesideOthers
 final class KvCliEtcdIT {
   @TempDir Path folder;
 

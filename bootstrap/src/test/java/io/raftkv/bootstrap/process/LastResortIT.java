@@ -3,7 +3,6 @@ package io.raftkv.bootstrap.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.bootstrap.cluster.MayRunAgain;
 import java.io.File;
 import java.io.IOException;
@@ -18,7 +17,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** An uncaught {@link Error} in any thread ends the process with a line in the log. */
 @MayRunAgain
-@BesideOthers
 final class LastResortIT {
   private static ServerProcess loseThread(String... how) throws IOException {
     String path =

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.bootstrap.cluster.MayRunAgain;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Starts the jar next to an incomplete or damaged folder lib, as a broken build leaves it. */
 @MayRunAgain
-@BesideOthers
 final class LauncherIT {
   @TempDir Path folder;
   private Path lib;

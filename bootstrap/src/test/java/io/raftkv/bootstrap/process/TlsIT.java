@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.bootstrap.process.KvCliProcess.Ended;
 import io.raftkv.testkit.tls.CertificateWish;
 import io.raftkv.testkit.tls.TestAuthority;
@@ -23,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standalone server with TLS, and kvcli as its client. */
-@BesideOthers
 final class TlsIT {
   @TempDir Path folder;
   private final TestAuthority authority = TestAuthority.named("authority");

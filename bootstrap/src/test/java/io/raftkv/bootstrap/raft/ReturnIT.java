@@ -16,7 +16,6 @@ import io.raftkv.application.api.Cluster.Newcomer;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.AppendReply;
 import io.raftkv.application.port.LogStart;
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Outcome;
@@ -45,7 +44,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Nodes may lose their data, be restored or be replaced. If they start with their usual settings,
  * they find the cluster that has the data, and never create an empty one beside it.
  */
-@BesideOthers
 final class ReturnIT {
   private static final List<String> ALL = List.of("n1", "n2", "n3");
 
