@@ -49,7 +49,8 @@ public final class HttpProbe implements AutoCloseable {
             false,
             null,
             EdgeOptions.PLAIN,
-            null);
+            null,
+            0);
     Route route =
         Route.at("/")
             .on(

@@ -50,38 +50,6 @@ public record HttpOptions(
     }
   }
 
-  /** Creates the options of a node that serves no clients of etcd. */
-  public HttpOptions(
-      String host,
-      int port,
-      int maxRequestBytes,
-      int maxKeyBytes,
-      int maxConnections,
-      Duration readTimeout,
-      Duration writeTimeout,
-      String version,
-      boolean metricsEnabled,
-      boolean metricsAuth,
-      @Nullable String clusterToken,
-      EdgeOptions edge,
-      @Nullable HttpTls tls) {
-    this(
-        host,
-        port,
-        maxRequestBytes,
-        maxKeyBytes,
-        maxConnections,
-        readTimeout,
-        writeTimeout,
-        version,
-        metricsEnabled,
-        metricsAuth,
-        clusterToken,
-        edge,
-        tls,
-        0);
-  }
-
   /** Returns a text without the cluster token, because logs must not contain it. */
   @Override
   public String toString() {

@@ -125,7 +125,8 @@ final class ClientCertificateTest {
                 false,
                 null,
                 EdgeOptions.PLAIN,
-                tls),
+                tls,
+                0),
             handler,
             handler,
             new UnparsedRequests(new RequestIds(), (status, bytes, id, peer) -> {}, ""));

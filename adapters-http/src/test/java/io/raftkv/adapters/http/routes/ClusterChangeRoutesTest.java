@@ -370,7 +370,8 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
             false,
             "s3cret",
             EdgeOptions.PLAIN,
-            null);
+            null,
+            0);
     assertFalse(options.toString().contains("s3cret"), options.toString());
   }
 }
