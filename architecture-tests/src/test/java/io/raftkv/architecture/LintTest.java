@@ -100,7 +100,8 @@ final class LintTest {
               String name() { return null; }
             }
             """);
-    String findings = findings(new Unit(House.ROOT.resolve("domain"), releaseOf(House.ROOT)), List.of(wrong));
+    String findings =
+        findings(new Unit(House.ROOT.resolve("domain"), releaseOf(House.ROOT)), List.of(wrong));
     assertTrue(findings.contains("[NullAway]") && findings.contains("[UnusedVariable]"), findings);
   }
 
@@ -118,9 +119,7 @@ final class LintTest {
             target.resolve("classes").toString(),
             Files.readString(target.resolve("test-class-path")));
     List<String> options =
-        Stream.concat(
-                OPTIONS.stream(),
-                Stream.of("--release", unit.release(), "-cp", classPath))
+        Stream.concat(OPTIONS.stream(), Stream.of("--release", unit.release(), "-cp", classPath))
             .toList();
     JavaCompiler compiler = new ErrorProneJavaCompiler(CHECKS);
     StringWriter output = new StringWriter();

@@ -256,10 +256,12 @@ final class PowerLossTest {
       entries.forEach(open()::add);
       open().flush();
       open().snapshotEnded();
-      if (entries.stream().anyMatch(e -> !(e.reply().getNow(null) instanceof AppendReply.Refused))) {
+      if (entries.stream()
+          .anyMatch(e -> !(e.reply().getNow(null) instanceof AppendReply.Refused))) {
         // A write that a full disk interrupted is erased before the next write.
         assertTrue(
-            inDoubt.isEmpty() || disk.copiesOnWrite(), "nothing is written behind what is in doubt");
+            inDoubt.isEmpty() || disk.copiesOnWrite(),
+            "nothing is written behind what is in doubt");
         inDoubt.clear();
       }
       entries.forEach(this::recordReply);
