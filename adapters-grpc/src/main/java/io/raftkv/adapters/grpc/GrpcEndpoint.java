@@ -94,7 +94,8 @@ public final class GrpcEndpoint {
     InetSocketAddress address = address(options);
     ServerSockets sockets = new ServerSockets("raftkv-grpc", options.maxConnections());
     RequestMemory requests =
-        new RequestMemory(useCases.requests(), RequestMemory.READ_TIMEOUT, Answer::error);
+        new RequestMemory(
+            useCases.requests(), RequestMemory.READ_TIMEOUT, MethodRules::isLasting, Answer::error);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address)
             .directExecutor() // no call blocks

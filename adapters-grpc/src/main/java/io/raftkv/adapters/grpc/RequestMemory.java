@@ -3,6 +3,7 @@ package io.raftkv.adapters.grpc;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -17,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,17 +35,23 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
 
   private final ByteBudget budget;
   private final Duration readTimeout;
+  private final Predicate<String> isLasting;
   private final Function<Problem, StatusRuntimeException> errors;
 
   /**
    * Creates the counter of one server.
    *
+   * @param isLasting selects the methods that may wait for long, by their full names
    * @param errors translates the problem of a refused call
    */
   public RequestMemory(
-      ByteBudget budget, Duration readTimeout, Function<Problem, StatusRuntimeException> errors) {
+      ByteBudget budget,
+      Duration readTimeout,
+      Predicate<String> isLasting,
+      Function<Problem, StatusRuntimeException> errors) {
     this.budget = budget;
     this.readTimeout = readTimeout;
+    this.isLasting = isLasting;
     this.errors = errors;
   }
 
@@ -82,6 +90,12 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
         if (!request.isRefused) {
           super.onHalfClose();
         }
+        // Otherwise one client could keep the whole budget for as long as it likes.
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        if (!method.getType().serverSendsOneMessage()
+            || isLasting.test(method.getFullMethodName())) {
+          request.share.release();
+        }
       }
 
       @Override
@@ -95,7 +109,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     };
   }
 
-  /** The current message of a call. The only message of a call counts until the call has ended. */
+  /** The current message of a call. That of a short call counts until the call has ended. */
   private final class Request extends ServerStreamTracer {
     private final ByteBudget.Share share = budget.newShare();
     private volatile @Nullable ServerCall<?, ?> call;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -12,6 +13,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.PutRequest;
@@ -44,7 +47,8 @@ final class RequestMemoryTest {
   @Test
   void aMessageThatStallsLosesItsMemoryAndItsHandlerIsCancelled() throws Exception {
     ByteBudget budget = new ByteBudget(1 << 20);
-    RequestMemory memory = new RequestMemory(budget, Duration.ofMillis(1), Answer::error);
+    RequestMemory memory =
+        new RequestMemory(budget, Duration.ofMillis(1), _ -> false, Answer::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
     ClosableCall call = new ClosableCall();
     AtomicBoolean isCancelled = new AtomicBoolean();
@@ -73,7 +77,8 @@ final class RequestMemoryTest {
   @ValueSource(ints = {100, 100_000})
   void aWholeMessageWithoutTheEndOfItsRequestLosesItsMemory(int wireBytes) throws Exception {
     ByteBudget budget = new ByteBudget(1 << 20);
-    RequestMemory memory = new RequestMemory(budget, Duration.ofMillis(100), Answer::error);
+    RequestMemory memory =
+        new RequestMemory(budget, Duration.ofMillis(100), _ -> false, Answer::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
     ClosableCall call = new ClosableCall();
     ServerCall.Listener<PutRequest> handler = new ServerCall.Listener<>() {};
@@ -89,6 +94,23 @@ final class RequestMemoryTest {
 
     assertEquals("UNAVAILABLE request_timeout", call.closed.get(10, TimeUnit.SECONDS));
     assertEquals(0, budget.taken());
+  }
+
+  @Test
+  void aWatchKeepsNoMemoryOnceItHasBegun() throws IOException {
+    try (ServedCalls served = new ServedCalls()) {
+      var kv = KVGrpc.newBlockingStub(served.channel);
+      var padding =
+          UnknownFieldSet.Field.newBuilder()
+              .addLengthDelimited(ByteString.copyFrom(new byte[100_000]));
+      var padded =
+          HealthCheckRequest.newBuilder()
+              .setUnknownFields(UnknownFieldSet.newBuilder().addField(99, padding.build()).build());
+      assertTrue(HealthGrpc.newBlockingStub(served.channel).watch(padded.build()).hasNext());
+      // The connection's thread has left the watch's handler once it answers another call.
+      var _ = kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build());
+      assertEquals(0, served.requests.taken());
+    }
   }
 
   private static final class ClosableCall extends ServerCall<PutRequest, PutResponse> {

@@ -83,7 +83,8 @@ public final class EtcdEndpoint {
             useCases.node()::statistics);
     ServerSockets sockets = new ServerSockets("raftkv-etcd", options.maxConnections());
     RequestMemory requests =
-        new RequestMemory(useCases.requests(), RequestMemory.READ_TIMEOUT, EtcdEndpoint::error);
+        new RequestMemory(
+            useCases.requests(), RequestMemory.READ_TIMEOUT, Rules::isLasting, EtcdEndpoint::error);
     List<ServerServiceDefinition> services =
         services(
             useCases,
