@@ -74,6 +74,7 @@ final class LockHistoryTest {
     private final List<Locks.Pending<Acquired>> requests = new ArrayList<>();
     private long lease;
     private boolean leaseEnds;
+    private long releasing; // the lease whose release has no answer yet
 
     Contender(LockWorld world) {
       this.world = world;
@@ -92,7 +93,7 @@ final class LockHistoryTest {
       }
       switch (random.nextInt(9)) {
         case 0, 1, 2, 3 -> {
-          if (requests.isEmpty()) {
+          if (requests.isEmpty() && releasing != lease) {
             request(random.nextBoolean() ? Locks.UNLIMITED : Duration.ofSeconds(1));
           }
         }
@@ -155,7 +156,24 @@ final class LockHistoryTest {
     private void release() {
       forget();
       requests.clear();
-      var _ = world.locks.release(NAME, lease, Locks.ANY_TOKEN);
+      releasing = lease;
+      release(lease);
+    }
+
+    /** Repeats a release until it succeeds. An earlier request would get the lock that it ends. */
+    private void release(long id) {
+      var _ =
+          world
+              .locks
+              .release(NAME, id, Locks.ANY_TOKEN)
+              .thenAccept(
+                  reply -> {
+                    if (!(reply instanceof LockReply.Done<Boolean>)) {
+                      release(id);
+                    } else if (releasing == id) {
+                      releasing = 0;
+                    }
+                  });
     }
 
     void endLease() {
