@@ -85,7 +85,8 @@ public final class KeyLocks implements Locks {
         .thenApply(reply -> done(reply, _ -> true, () -> new LockReply.Done<>(false)));
   }
 
-  private static Condition is(Key key, long token) {
+  /** Returns the condition that the contender with this key and token is still there. */
+  static Condition is(Key key, long token) {
     return new Condition(KeyRange.of(key), Relation.EQUAL, new Operand.CreateRevision(token));
   }
 

@@ -16,6 +16,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watches;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.lock.QueueReader.Reading;
 import io.raftkv.domain.command.Branches.Condition;
 import io.raftkv.domain.command.Branches.Lifetime;
 import io.raftkv.domain.command.Branches.Write;
@@ -37,7 +38,9 @@ import org.jspecify.annotations.Nullable;
  * A request for a lock, from its contender's first write until it is first.
  *
  * <p>Each request writes the contender's key, even if it exists. So the key's last revision tells
- * which request was the last one with this lease. Only that request may remove the key.
+ * which request was the last one with this lease. Only that request may remove the key. If it has
+ * not created the key, it removes it only behind another contender: its write may have been held
+ * up, while a later request with this lease got the lock.
  */
 final class LockAttempt extends QueueWait<Acquired> {
   private static final Set<Kind> REMOVALS = Set.of(Kind.DELETE, Kind.EXPIRE);
@@ -53,6 +56,7 @@ final class LockAttempt extends QueueWait<Acquired> {
   private long written; // the revision of this request's write; 0 before it
   private int repeats;
   private boolean left;
+  private @Nullable Contender kept; // this contender, if it was first when it was to leave
 
   LockAttempt(KeyValueStore store, Watches watches, Timer timer, Request request) {
     super(store, watches, timer, request.name(), request.patience());
@@ -165,20 +169,32 @@ final class LockAttempt extends QueueWait<Acquired> {
   @Override
   void seen(Queue queue) {
     List<Contender> contenders = queue.contenders();
-    int place = 0;
-    while (place < contenders.size() && contenders.get(place).lease() != lease) {
-      place++;
-    }
-    if (place == contenders.size() || contenders.get(place).token() != token) {
+    int place = placeIn(contenders);
+    if (place < 0) {
       fail(new LockReply.Lost<>());
     } else if (place == 0) {
       win(contenders.getFirst());
     } else if (isLate()) {
-      remove(() -> settle(new LockReply.Taken<>(contenders.getFirst())));
+      remove(
+          () ->
+              settle(
+                  kept == null
+                      ? new LockReply.Taken<>(contenders.getFirst())
+                      : new LockReply.Done<>(new Acquired(kept, null))));
     } else {
       watch(KeyRange.of(contenders.get(place - 1).key()), REMOVALS, queue.revision());
       watch(KeyRange.of(key()), REMOVALS, queue.revision());
     }
+  }
+
+  /** Returns the place of this request's contender, from 0; -1 if it has gone. */
+  private int placeIn(List<Contender> contenders) {
+    for (int place = 0; place < contenders.size(); place++) {
+      if (contenders.get(place).lease() == lease && contenders.get(place).token() == token) {
+        return place;
+      }
+    }
+    return -1;
   }
 
   private void win(Contender self) {
@@ -249,9 +265,37 @@ final class LockAttempt extends QueueWait<Acquired> {
   }
 
   private CompletableFuture<Boolean> removeKey() {
+    if (written != token) {
+      return reader
+          .read()
+          .thenCompose(
+              reading ->
+                  reading instanceof Reading.Read(Queue queue)
+                      ? removeWaiter(queue.contenders())
+                      : CompletableFuture.completedFuture(false));
+    }
     return store
         .delete(key(), new Precondition.RevisionIn(List.of(written)), null)
         .thenApply(LockAttempt::isDecided);
+  }
+
+  private CompletableFuture<Boolean> removeWaiter(List<Contender> contenders) {
+    int place = placeIn(contenders);
+    kept = place == 0 ? contenders.getFirst() : null;
+    if (place <= 0 || contenders.get(place).revision() != written) {
+      return CompletableFuture.completedFuture(true);
+    }
+    KeyRange itself = KeyRange.of(key());
+    Contender before = contenders.get(place - 1);
+    List<Condition> stillWaits =
+        List.of(
+            new Condition(itself, Relation.EQUAL, new Operand.ModRevision(written)),
+            KeyLocks.is(before.key(), before.token()));
+    Operation delete = new Operation.Write(new Write.Delete(itself));
+    return store
+        .txn(new OrderedTransaction(stillWaits, List.of(delete), List.of()), null)
+        .thenApply(
+            reply -> reply instanceof OrderedTxnReply.Done done && done.chosen().succeeded());
   }
 
   private CompletableFuture<Boolean> revokeLease() {

@@ -1,6 +1,7 @@
 package io.raftkv.application.lock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.LockReply;
@@ -11,6 +12,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -40,5 +42,45 @@ final class LockAttemptTest {
     // Other attempts got as far as the renewal, which nobody serves in this world.
     replies.remove(new LockReply.Failed<>(new WriteReply.Refused(Refusal.SHUTTING_DOWN)));
     assertEquals(Set.of(new LockReply.Lost<>()), replies);
+  }
+
+  /** The abandoned request may be an earlier one, whose write was held up. */
+  @Test
+  void anAbandonedRequestLeavesTheLockThatItsLeaseHolds() {
+    LockWorld world = new LockWorld(1, 100);
+    var holder = acquire(world, 1);
+    assertInstanceOf(LockReply.Done.class, holder.reply().join());
+
+    world.locks.acquire(request(1)).cancel();
+    world.settle();
+    assertEquals(List.of("job/1"), world.keys());
+  }
+
+  @Test
+  void aRepeatedRequestThatIsAbandonedLeavesTheQueue() {
+    LockWorld world = new LockWorld(1, 100);
+    var _ = acquire(world, 1);
+    var first = acquire(world, 2);
+    var repeated = acquire(world, 2);
+
+    first.cancel();
+    world.settle();
+    assertEquals(List.of("job/1", "job/2"), world.keys());
+    repeated.cancel();
+    world.settle();
+    assertEquals(List.of("job/1"), world.keys());
+  }
+
+  private static Locks.Pending<Locks.Acquired> acquire(LockWorld world, long lease) {
+    var _ = world.store.leases().grant(Duration.ofSeconds(5), lease);
+    world.settle();
+    var request = world.locks.acquire(request(lease));
+    world.settle();
+    return request;
+  }
+
+  private static Locks.Request request(long lease) {
+    return new Locks.Request(
+        Key.of("job"), lease, Duration.ZERO, Value.EMPTY, Locks.UNLIMITED, false);
   }
 }
