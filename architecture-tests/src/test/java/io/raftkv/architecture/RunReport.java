@@ -31,7 +31,8 @@ import org.xml.sax.SAXException;
  * JDK, so that Java can run it from its source after a failed build.
  */
 final class RunReport {
-  private static final Set<String> SCENARIOS = Set.of("OperatorRecoveryIT", "OperatorScenariosIT");
+  private static final Set<String> SCENARIOS =
+      Set.of("KubernetesRecipesIT", "OperatorRecoveryIT", "OperatorScenariosIT");
   private static final Set<String> RECIPES = Set.of("LongRecipesIT", "PatroniRecipesIT");
   private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
   private static final int SLOWEST = 20;

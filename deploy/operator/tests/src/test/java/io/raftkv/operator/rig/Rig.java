@@ -49,8 +49,10 @@ public final class Rig implements BeforeAllCallback, AfterTestExecutionCallback,
   public static final Duration PATIENCE =
       Duration.ofSeconds(Long.getLong("raftkv.operator.patience", 240));
 
-  private static final Path CHART =
-      Path.of(System.getProperty("raftkv.root"), "deploy/kubernetes/raftkv");
+  /** The folder of the clone. */
+  public static final Path ROOT = Path.of(System.getProperty("raftkv.root"));
+
+  private static final Path CHART = ROOT.resolve("deploy/kubernetes/raftkv");
 
   /** The start of a container in the pod with this name. */
   public record Start(String pod, String image) {}
@@ -154,10 +156,20 @@ public final class Rig implements BeforeAllCallback, AfterTestExecutionCallback,
   public void helm(String input, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of("helm"));
     command.addAll(List.of(arguments));
-    ProcessBuilder helm = Programs.builder(command);
-    helm.environment().put("KUBECONFIG", parts().controlPlane.kubeconfig().toString());
-    helm.environment().put("HOME", parts().folder.resolve("helm").toString());
-    Programs.run(helm, input);
+    Programs.run(asUser(command), input);
+  }
+
+  /** Runs a script in the clone's folder against this cluster, and returns its output. */
+  public String shell(String script) throws IOException {
+    ProcessBuilder bash = asUser(List.of("bash", "-euo", "pipefail", "-c", script));
+    return Programs.run(bash.directory(ROOT.toFile()), "");
+  }
+
+  private ProcessBuilder asUser(List<String> command) {
+    ProcessBuilder program = Programs.builder(command);
+    program.environment().put("KUBECONFIG", parts().controlPlane.kubeconfig().toString());
+    program.environment().put("HOME", parts().folder.resolve("home").toString());
+    return program;
   }
 
   /** Returns the pods of a namespace that have these labels, sorted by name. */
