@@ -411,8 +411,6 @@
                     <ignoreClass>module-info</ignoreClass>
                     <!-- Also in a jar of Ratis, but left out of the merged module. -->
                     <ignoreClass>org.jspecify.annotations.*</ignoreClass>
-                    <!-- Annotations that both Error Prone and NullAway bring to LintTest. -->
-                    <ignoreClass>org.checkerframework.*.qual.*</ignoreClass>
                   </ignoreClasses>
                 </banDuplicateClasses>
               </rules>

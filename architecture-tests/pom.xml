@@ -98,6 +98,26 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <!-- The linters bring their own copies of some annotations. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>dependencies</id>
+            <configuration>
+              <rules>
+                <banDuplicateClasses>
+                  <ignoreClasses combine.children="append">
+                    <ignoreClass>javax.annotation.*</ignoreClass>
+                    <ignoreClass>org.checkerframework.dataflow.qual.*</ignoreClass>
+                  </ignoreClasses>
+                </banDuplicateClasses>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Says what this run has left out. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
