@@ -136,11 +136,11 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>@{coverage.jvm} ${brief.jvm} --add-reads ${test.reads}</argLine>
-          <!-- Tests run one after the other, except that one class with @BesideOthers may run at the same time. -->
+          <!-- Tests run one after the other, except for classes with @BesideOthers. -->
           <systemPropertyVariables>
             <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
             <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
-            <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
           </systemPropertyVariables>
         </configuration>
       </plugin>
