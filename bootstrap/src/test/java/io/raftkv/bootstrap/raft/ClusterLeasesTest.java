@@ -9,7 +9,6 @@ import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

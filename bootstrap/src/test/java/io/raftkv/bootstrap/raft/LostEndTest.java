@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.AppendReply;
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.bootstrap.cluster.RaftFiles;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;

@@ -6,7 +6,6 @@ import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.Cluster.Newcomer;
 import io.raftkv.application.port.AppendReply;
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;

@@ -3,7 +3,6 @@ package io.raftkv.bootstrap.raft;
 import io.raftkv.adapters.raft.PeerNetwork;
 import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.application.port.ReplicatedLog;
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.testkit.ReplicatedLogContract;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,7 +11,6 @@ import io.raftkv.application.api.Cluster;
 import io.raftkv.application.port.AppendReply;
 import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.ReplicatedState;
-import io.raftkv.bootstrap.cluster.BesideOthers;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;

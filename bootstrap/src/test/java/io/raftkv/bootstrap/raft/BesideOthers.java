@@ -1,4 +1,4 @@
-package io.raftkv.bootstrap.cluster;
+package io.raftkv.bootstrap.raft;
 
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.ResourceLocksProvider;
 @Retention(RetentionPolicy.RUNTIME)
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock(providers = BesideOthers.OwnLock.class)
-public @interface BesideOthers {
+@interface BesideOthers {
   /** Gives each class a lock. JUnit runs the tests of such a class in one thread. */
   final class OwnLock implements ResourceLocksProvider {
     @Override
