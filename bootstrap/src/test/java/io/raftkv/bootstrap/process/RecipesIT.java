@@ -92,6 +92,8 @@ final class RecipesIT {
       page.prepare("ID=70d53b7f-bd3d-4646-9b2d-4ad43c142e64");
       page.runUntil("/cluster/nodes");
       page.prepare("RAFTKV_API_KEY=" + KEY);
+      // The server measures its disk in the background, some time after its start.
+      page.await("curl localhost:8080/cluster/nodes | grep disk_free_bytes");
       page.runNext(true);
       page.runNext(true);
       page.runRest();
