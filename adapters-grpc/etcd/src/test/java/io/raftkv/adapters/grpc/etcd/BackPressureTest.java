@@ -17,11 +17,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** A client that reads no responses cannot make a stream hold more and more of them. */
-final class SlowClientsTest {
+final class BackPressureTest {
   private final ServedEtcd served;
   private final Heads heads;
 
-  SlowClientsTest() throws IOException {
+  BackPressureTest() throws IOException {
     served = new ServedEtcd();
     heads = new Heads(served.cluster, served.useCases.node());
   }
