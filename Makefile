@@ -43,7 +43,7 @@ test-chaos-shards:  ## the same on five nodes, while shards split, merge and mov
 test-operator:      ## run all scenarios of the Kubernetes operator against a real API server; see docs/hacking.md
 	$(MVN) -q verify -pl deploy/operator/tests -am -Dtest=none -Dit.test='io/raftkv/operator/**/*IT' \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
-test-recipes:       ## run all recipes of the manual, also the long ones; see docs/hacking.md
+test-recipes:       ## run the recipes of the manual that need no Kubernetes, also the long ones; see docs/hacking.md
 	$(MVN) -q verify -pl bootstrap -am -Dtest=none -Dit.test='*RecipesIT' \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 soak:               ## test random power losses and kills for longer; a failure prints its seed
