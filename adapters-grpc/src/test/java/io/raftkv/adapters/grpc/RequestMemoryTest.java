@@ -96,6 +96,27 @@ final class RequestMemoryTest {
     assertEquals(0, budget.taken());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyAShortCallKeepsItsMemoryUntilItEnds(boolean isLasting) throws Exception {
+    ByteBudget budget = new ByteBudget(1 << 20);
+    RequestMemory memory =
+        new RequestMemory(budget, Duration.ofHours(1), _ -> isLasting, Answer::error);
+    ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
+    ClosableCall call = new ClosableCall();
+    ServerCall.Listener<PutRequest> handler = new ServerCall.Listener<>() {};
+    ServerCall.Listener<PutRequest> listener =
+        tracer
+            .filterContext(Context.ROOT)
+            .call(() -> memory.interceptCall(call, new Metadata(), (_, _) -> handler));
+
+    tracer.inboundWireSize(100_000);
+    listener.onHalfClose();
+    assertEquals(isLasting ? 0 : 100_000, budget.taken());
+    tracer.streamClosed(Status.OK);
+    assertEquals(0, budget.taken());
+  }
+
   @Test
   void aWatchKeepsNoMemoryOnceItHasBegun() throws IOException {
     try (ServedCalls served = new ServedCalls()) {
