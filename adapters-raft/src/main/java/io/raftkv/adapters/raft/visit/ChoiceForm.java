@@ -7,7 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form of a sealed interface: the name of the record, and the record. No name stands for null.
+ * The form of a sealed interface: the {@linkplain WireNames name} of the record, and the record. No
+ * name stands for null.
  */
 final class ChoiceForm implements Form {
   private final Map<String, Class<?>> records = new HashMap<>();
@@ -27,7 +28,7 @@ final class ChoiceForm implements Form {
   }
 
   private boolean isTaken(Class<?> type) {
-    Class<?> other = records.put(type.getSimpleName(), type);
+    Class<?> other = records.put(WireNames.of(type), type);
     return other != null && other != type;
   }
 
@@ -36,7 +37,7 @@ final class ChoiceForm implements Form {
     byte[] name =
         value == null
             ? new byte[0]
-            : value.getClass().getSimpleName().getBytes(StandardCharsets.US_ASCII);
+            : WireNames.of(value.getClass()).getBytes(StandardCharsets.US_ASCII);
     out.room(1 + name.length).put((byte) name.length).put(name);
     if (value != null) {
       Form.of(value.getClass()).write(value, out);

@@ -5,8 +5,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes records of the use cases for other nodes, by their components. So a new kind of request
- * needs no code here.
+ * Encodes records of the use cases for other nodes, by their components. A new kind of request
+ * needs only a row in {@link WireNames}.
  *
  * <p>A record is a length u32 and its components in their order. If a component's type is an
  * interface, the record's name comes first (a length u8, and ASCII). A reader of another version

@@ -1,6 +1,7 @@
 package io.raftkv.adapters.raft.visit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,7 +26,10 @@ import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,6 +43,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The messages about shards can be written, and keep the shape that other versions know. */
 final class RecordCodecTest {
   private static final RecordCodec<Visit> QUESTIONS = new RecordCodec<>(Visit.class);
+  private static final RecordCodec<VisitReply> ANSWERS = new RecordCodec<>(VisitReply.class);
+  private static final Path KEPT = Path.of("src/test/resources/wire");
 
   private final Set<String> shapes = new TreeSet<>();
   private final Set<Type> seen = new HashSet<>();
@@ -67,12 +73,72 @@ final class RecordCodecTest {
     }
   }
 
-  /** Names and the order of components are the format, so a refactoring could break an upgrade. */
+  /**
+   * A rewrite only adds the bytes of new components: a message with an unknown name fails first.
+   */
+  @Test
+  void keptMessagesAreWrittenByteForByte() throws Exception {
+    Path file = KEPT.resolve("messages.hex");
+    List<String> written = new ArrayList<>();
+    for (String line : Files.readAllLines(file)) {
+      written.add(
+          switch (decode(line)) {
+            case Visit request -> "request " + HexFormat.of().formatHex(QUESTIONS.encode(request));
+            case Object response ->
+                "response " + HexFormat.of().formatHex(ANSWERS.encode((VisitReply) response));
+          });
+    }
+    if (Boolean.getBoolean("raftkv.rewrite")) {
+      Files.write(file, written);
+    }
+    assertIterableEquals(Files.readAllLines(file), written);
+  }
+
+  @Test
+  void eachNameOnTheWireOccursInAKeptMessage() throws Exception {
+    Set<Class<?>> missing = new HashSet<>(WireNames.ALL.keySet());
+    for (String line : Files.readAllLines(KEPT.resolve("messages.hex"))) {
+      removeClassesOf(decode(line), missing);
+    }
+    assertEquals(Set.of(), missing, "add a message with each of these to messages.hex");
+  }
+
+  @Test
+  void readsTheMessagesOfAnEarlierRelease() throws Exception {
+    Set<Class<?>> missing = new HashSet<>(WireNames.ALL.keySet());
+    for (String line : Files.readAllLines(KEPT.resolve("messages-0.2.0.hex"))) {
+      removeClassesOf(decode(line), missing);
+    }
+    assertEquals(177, WireNames.ALL.size() - missing.size(), "the records of that release");
+  }
+
+  /** Decodes a line of the kept messages: the direction, and the bytes as hexadecimal digits. */
+  private static Object decode(String line) throws MalformedBytesException {
+    ByteBuffer bytes =
+        ByteBuffer.wrap(HexFormat.of().parseHex(line.substring(line.indexOf(' ') + 1)));
+    return line.startsWith("request") ? QUESTIONS.decode(bytes) : ANSWERS.decode(bytes);
+  }
+
+  private static void removeClassesOf(Object value, Set<Class<?>> classes)
+      throws ReflectiveOperationException {
+    if (value instanceof Collection<?> elements) {
+      for (Object element : elements) {
+        removeClassesOf(element, classes);
+      }
+    } else if (value instanceof Record) {
+      classes.remove(value.getClass());
+      for (RecordComponent component : value.getClass().getRecordComponents()) {
+        removeClassesOf(component.getAccessor().invoke(value), classes);
+      }
+    }
+  }
+
+  /** The order of components is the format. Bytes alone do not show a swap of two of one type. */
   @Test
   void messagesKeepTheirShapes() throws IOException {
     walk(Visit.class);
     walk(VisitReply.class);
-    Path file = Path.of("src/test/resources/visits.txt");
+    Path file = KEPT.resolve("shapes.txt");
     for (String known : Files.readAllLines(file)) {
       assertTrue(
           shapes.stream().anyMatch(shape -> shape.startsWith(known)),

@@ -1,0 +1,246 @@
+package io.raftkv.adapters.raft.visit;
+
+import static java.util.Map.entry;
+
+import io.raftkv.application.api.OrderedTransaction;
+import io.raftkv.application.api.OrderedTxnReply;
+import io.raftkv.application.api.PageReply;
+import io.raftkv.application.api.RangeDeletionReply;
+import io.raftkv.application.api.ReadFailure;
+import io.raftkv.application.api.ReadReply;
+import io.raftkv.application.api.Transaction;
+import io.raftkv.application.api.TxnReply;
+import io.raftkv.application.api.WatchSignal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.visit.ImageReply;
+import io.raftkv.application.visit.ImageVisit;
+import io.raftkv.application.visit.StoreCall;
+import io.raftkv.application.visit.SurveyReply;
+import io.raftkv.application.visit.SurveyVisit;
+import io.raftkv.application.visit.Visit;
+import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.WatchReply;
+import io.raftkv.application.visit.WatchVisit;
+import io.raftkv.domain.access.ApiKey;
+import io.raftkv.domain.access.Credential;
+import io.raftkv.domain.access.CredentialDemand;
+import io.raftkv.domain.access.DirectoryHead;
+import io.raftkv.domain.access.NamedRole;
+import io.raftkv.domain.access.RevokedToken;
+import io.raftkv.domain.access.User;
+import io.raftkv.domain.command.Branches;
+import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Comparison;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.shard.Edit;
+import io.raftkv.domain.shard.ShardStep;
+import java.util.Map;
+
+/**
+ * The names under which the records of sealed interfaces travel between nodes. Nodes of other
+ * versions rely on them, so a name never changes, even if its class is renamed. A name must be
+ * unique among the records of one interface.
+ */
+final class WireNames {
+  static final Map<Class<?>, String> ALL =
+      Map.<Class<?>, String>ofEntries(
+          entry(ApiKey.class, "ApiKey"),
+          entry(Branches.Write.Delete.class, "Delete"),
+          entry(Branches.Write.Put.class, "Put"),
+          entry(Branches.Write.Rewrite.class, "Rewrite"),
+          entry(ClaimStep.Commit.class, "Commit"),
+          entry(ClaimStep.Forget.class, "Forget"),
+          entry(ClaimStep.Pause.class, "Pause"),
+          entry(ClaimStep.Remember.class, "Remember"),
+          entry(ClaimStep.Settle.class, "Settle"),
+          entry(ClaimStep.Take.class, "Take"),
+          entry(Command.Delete.class, "Delete"),
+          entry(Command.EndLeases.class, "EndLeases"),
+          entry(Command.Expire.class, "Expire"),
+          entry(Command.ForClaims.class, "ForClaims"),
+          entry(Command.ForShards.class, "ForShards"),
+          entry(Command.NameStore.class, "NameStore"),
+          entry(Command.Put.class, "Put"),
+          entry(Comparison.Operand.Content.class, "Content"),
+          entry(Comparison.Operand.CreateRevision.class, "CreateRevision"),
+          entry(Comparison.Operand.Lease.class, "Lease"),
+          entry(Comparison.Operand.ModRevision.class, "ModRevision"),
+          entry(Comparison.Operand.Version.class, "Version"),
+          entry(Credential.Certificate.class, "Certificate"),
+          entry(Credential.Key.class, "Key"),
+          entry(Credential.Token.class, "Token"),
+          entry(CredentialDemand.class, "CredentialDemand"),
+          entry(DirectoryHead.class, "DirectoryHead"),
+          entry(Edit.Delete.class, "Delete"),
+          entry(Edit.Put.class, "Put"),
+          entry(ImageReply.Gone.class, "Gone"),
+          entry(ImageReply.Page.class, "Page"),
+          entry(ImageReply.Pinned.class, "Pinned"),
+          entry(ImageVisit.Pin.class, "Pin"),
+          entry(ImageVisit.Read.class, "Read"),
+          entry(ImageVisit.Release.class, "Release"),
+          entry(ImageVisit.Renew.class, "Renew"),
+          entry(NamedRole.class, "NamedRole"),
+          entry(OrderedTransaction.Operation.Nested.class, "Nested"),
+          entry(OrderedTransaction.Operation.Read.class, "Read"),
+          entry(OrderedTransaction.Operation.Write.class, "Write"),
+          entry(OrderedTxnReply.Done.class, "Done"),
+          entry(OrderedTxnReply.Failed.class, "Failed"),
+          entry(OrderedTxnReply.Invalid.class, "Invalid"),
+          entry(OrderedTxnReply.Result.Deleted.class, "Deleted"),
+          entry(OrderedTxnReply.Result.Nested.class, "Nested"),
+          entry(OrderedTxnReply.Result.Read.class, "Read"),
+          entry(OrderedTxnReply.Result.Written.class, "Written"),
+          entry(OrderedTxnReply.Unread.class, "Unread"),
+          entry(Outcome.AccessChanged.class, "AccessChanged"),
+          entry(Outcome.AccessRefused.class, "AccessRefused"),
+          entry(Outcome.AlreadyCompacted.class, "AlreadyCompacted"),
+          entry(Outcome.BatchApplied.class, "BatchApplied"),
+          entry(Outcome.Compacted.class, "Compacted"),
+          entry(Outcome.DeadlineSet.class, "DeadlineSet"),
+          entry(Outcome.Deleted.class, "Deleted"),
+          entry(Outcome.Denied.class, "Denied"),
+          entry(Outcome.Elsewhere.class, "Elsewhere"),
+          entry(Outcome.Expired.class, "Expired"),
+          entry(Outcome.KeyNotFound.class, "KeyNotFound"),
+          entry(Outcome.LeaseExists.class, "LeaseExists"),
+          entry(Outcome.LeaseGranted.class, "LeaseGranted"),
+          entry(Outcome.LeaseNotFound.class, "LeaseNotFound"),
+          entry(Outcome.LeasesEnded.class, "LeasesEnded"),
+          entry(Outcome.OrderedTxnApplied.class, "OrderedTxnApplied"),
+          entry(Outcome.PreconditionFailed.class, "PreconditionFailed"),
+          entry(Outcome.RangeDeleted.class, "RangeDeleted"),
+          entry(Outcome.RequestForgotten.class, "RequestForgotten"),
+          entry(Outcome.RequestIdReused.class, "RequestIdReused"),
+          entry(Outcome.RevisionNotReached.class, "RevisionNotReached"),
+          entry(Outcome.ShardStepDone.class, "ShardStepDone"),
+          entry(Outcome.ShardStepRefused.class, "ShardStepRefused"),
+          entry(Outcome.StoreNamed.class, "StoreNamed"),
+          entry(Outcome.TooManyClients.class, "TooManyClients"),
+          entry(Outcome.TooManyKeys.class, "TooManyKeys"),
+          entry(Outcome.TxnApplied.class, "TxnApplied"),
+          entry(Outcome.Written.class, "Written"),
+          entry(PageReply.Page.class, "Page"),
+          entry(Precondition.Absent.class, "Absent"),
+          entry(Precondition.Exists.class, "Exists"),
+          entry(Precondition.None.class, "None"),
+          entry(Precondition.RevisionIn.class, "RevisionIn"),
+          entry(Precondition.VersionIs.class, "VersionIs"),
+          entry(RangeDeletionReply.Done.class, "Done"),
+          entry(RangeDeletionReply.Stopped.class, "Stopped"),
+          entry(ReadFailure.Compacted.class, "Compacted"),
+          entry(ReadFailure.Denied.class, "Denied"),
+          entry(ReadFailure.NotYet.class, "NotYet"),
+          entry(ReadFailure.Refused.class, "Refused"),
+          entry(ReadReply.Found.class, "Found"),
+          entry(ReadReply.NotFound.class, "NotFound"),
+          entry(RevokedToken.class, "RevokedToken"),
+          entry(ShardStep.Add.class, "Add"),
+          entry(ShardStep.Adopt.class, "Adopt"),
+          entry(ShardStep.AdoptDirectory.class, "AdoptDirectory"),
+          entry(ShardStep.Advance.class, "Advance"),
+          entry(ShardStep.AmendDirectory.class, "AmendDirectory"),
+          entry(ShardStep.Append.class, "Append"),
+          entry(ShardStep.Cancel.class, "Cancel"),
+          entry(ShardStep.CopyLease.class, "CopyLease"),
+          entry(ShardStep.Discard.class, "Discard"),
+          entry(ShardStep.EndCopies.class, "EndCopies"),
+          entry(ShardStep.Hold.class, "Hold"),
+          entry(ShardStep.KeepLapsed.class, "KeepLapsed"),
+          entry(ShardStep.KeepTogether.class, "KeepTogether"),
+          entry(ShardStep.Lend.class, "Lend"),
+          entry(ShardStep.LetSplit.class, "LetSplit"),
+          entry(ShardStep.Merge.class, "Merge"),
+          entry(ShardStep.Place.class, "Place"),
+          entry(ShardStep.Release.class, "Release"),
+          entry(ShardStep.Remove.class, "Remove"),
+          entry(ShardStep.Renumber.class, "Renumber"),
+          entry(ShardStep.RequireFences.class, "RequireFences"),
+          entry(StoreCall.Batch.class, "Batch"),
+          entry(StoreCall.Compact.class, "Compact"),
+          entry(StoreCall.Delete.class, "Delete"),
+          entry(StoreCall.DeleteRange.class, "DeleteRange"),
+          entry(StoreCall.Get.class, "Get"),
+          entry(StoreCall.LeapAhead.class, "LeapAhead"),
+          entry(StoreCall.Put.class, "Put"),
+          entry(StoreCall.Run.class, "Run"),
+          entry(StoreCall.RunOrdered.class, "RunOrdered"),
+          entry(StoreCall.Scan.class, "Scan"),
+          entry(StoreCall.SetTimeToLive.class, "SetTimeToLive"),
+          entry(SurveyReply.Half.class, "Half"),
+          entry(SurveyReply.Report.class, "Report"),
+          entry(SurveyVisit.Describe.class, "Describe"),
+          entry(SurveyVisit.FindHalf.class, "FindHalf"),
+          entry(Transaction.Operation.Read.class, "Read"),
+          entry(Transaction.Operation.Write.class, "Write"),
+          entry(TxnReply.Done.class, "Done"),
+          entry(TxnReply.Failed.class, "Failed"),
+          entry(TxnReply.Result.Deleted.class, "Deleted"),
+          entry(TxnReply.Result.Put.class, "Put"),
+          entry(TxnReply.Result.Read.class, "Read"),
+          entry(TxnReply.Unread.class, "Unread"),
+          entry(User.class, "User"),
+          entry(Visit.AmendDirectory.class, "AmendDirectory"),
+          entry(Visit.AskHolds.class, "AskHolds"),
+          entry(Visit.AskLeased.class, "AskLeased"),
+          entry(Visit.EndCopy.class, "EndCopy"),
+          entry(Visit.Recall.class, "Recall"),
+          entry(Visit.Request.class, "Request"),
+          entry(Visit.Step.class, "Step"),
+          entry(Visit.TakeClaim.class, "TakeClaim"),
+          entry(VisitReply.Absent.class, "Absent"),
+          entry(VisitReply.Claimed.class, "Claimed"),
+          entry(VisitReply.CopyEnded.class, "CopyEnded"),
+          entry(VisitReply.Found.class, "Found"),
+          entry(VisitReply.Holds.class, "Holds"),
+          entry(VisitReply.Keys.class, "Keys"),
+          entry(VisitReply.Listed.class, "Listed"),
+          entry(VisitReply.Lost.class, "Lost"),
+          entry(VisitReply.Ran.class, "Ran"),
+          entry(VisitReply.RanOrdered.class, "RanOrdered"),
+          entry(VisitReply.RangeDeleted.class, "RangeDeleted"),
+          entry(VisitReply.Recalled.class, "Recalled"),
+          entry(VisitReply.Written.class, "Written"),
+          entry(WatchReply.Arrived.class, "Arrived"),
+          entry(WatchReply.Note.Backlog.class, "Backlog"),
+          entry(WatchReply.Note.Began.class, "Began"),
+          entry(WatchReply.Note.Came.class, "Came"),
+          entry(WatchReply.Note.Judged.class, "Judged"),
+          entry(WatchReply.Note.Left.class, "Left"),
+          entry(WatchReply.Note.Piece.class, "Piece"),
+          entry(WatchReply.Note.Reached.class, "Reached"),
+          entry(WatchReply.Note.Told.class, "Told"),
+          entry(WatchReply.Note.Whole.class, "Whole"),
+          entry(WatchReply.Notes.class, "Notes"),
+          entry(WatchSignal.Changed.class, "Changed"),
+          entry(WatchSignal.Compacted.class, "Compacted"),
+          entry(WatchSignal.Denied.class, "Denied"),
+          entry(WatchSignal.Failed.class, "Failed"),
+          entry(WatchSignal.Initial.class, "Initial"),
+          entry(WatchSignal.Opened.class, "Opened"),
+          entry(WatchSignal.Progress.class, "Progress"),
+          entry(WatchSignal.Refused.class, "Refused"),
+          entry(WatchSignal.TokenExpired.class, "TokenExpired"),
+          entry(WatchVisit.AskArrival.class, "AskArrival"),
+          entry(WatchVisit.AskProgress.class, "AskProgress"),
+          entry(WatchVisit.Listen.class, "Listen"),
+          entry(WatchVisit.Open.class, "Open"),
+          entry(WatchVisit.Unwatch.class, "Unwatch"),
+          entry(WriteReply.Applied.class, "Applied"),
+          entry(WriteReply.Denied.class, "Denied"),
+          entry(WriteReply.Refused.class, "Refused"),
+          entry(WriteReply.Unknown.class, "Unknown"));
+
+  private WireNames() {}
+
+  /** Returns the name of a record. Fails if the table lacks the record, which is a bug. */
+  static String of(Class<?> type) {
+    String name = ALL.get(type);
+    if (name == null) {
+      throw new IllegalArgumentException(type + " has no row in WireNames");
+    }
+    return name;
+  }
+}
