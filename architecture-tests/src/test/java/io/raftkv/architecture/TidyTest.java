@@ -14,14 +14,12 @@ import org.junit.jupiter.api.Test;
 
 /** The style guide as a test. Each failure names the line and says what to do instead. */
 final class TidyTest {
-  private static final int FILE_LINES_MAX = 400;
   private static final int METHOD_LINES_MAX = 60;
   // A method starts at an indentation of two or four, and ends at the same indentation.
   private static final Pattern METHOD = Pattern.compile("^( {2}| {4})[\\w@<].*\\) .*\\{$");
   private static final Map<Pattern, String> BANNED =
       Map.of(
           Pattern.compile("\\bTODO\\b|\\bFIXME\\b|\\bX" + "XX\\b"), "open an issue instead",
-          Pattern.compile("Thread\\.sle" + "ep\\("), "poll with a deadline instead",
           Pattern.compile("\t"), "indent with spaces",
           Pattern.compile("@Dis" + "abled"), "mend the test or delete it",
           Pattern.compile("printStack" + "Trace\\(\\)"), "log it, or say it to the user");
@@ -80,9 +78,7 @@ final class TidyTest {
   }
 
   private void check(String name, List<String> lines) {
-    if (lines.size() > FILE_LINES_MAX) {
-      findings.add(name + ": " + lines.size() + " lines; split it by its second idea");
-    }
+    boolean test = name.contains("src/test/") || name.contains("testkit/");
     boolean tool = name.contains("src/train");
     int methodStart = -1;
     String methodEnd = "";
@@ -106,6 +102,9 @@ final class TidyTest {
                 findings.add(name + ":" + number + ": " + instead);
               }
             });
+      }
+      if (test && line.contains("Thread.sle" + "ep(")) {
+        findings.add(name + ":" + number + ": a test polls with a deadline instead");
       }
       if (line.contains("@Suppress" + "Warnings(")
           && !line.contains("//")

@@ -7,8 +7,6 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.shard.ShardStep;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -120,7 +118,6 @@ final class MoveAttempt {
   }
 
   static void rest(Duration time) throws InterruptedException {
-    CountDownLatch never = new CountDownLatch(1);
-    var _ = never.await(time.toMillis(), TimeUnit.MILLISECONDS);
+    Thread.sleep(time);
   }
 }

@@ -4,8 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -66,7 +64,7 @@ final class BalanceCommand implements Runnable {
         if (idle % 30 == 10) {
           tell("Waiting for shards that move or lack a leader: " + waiting);
         }
-        var _ = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
+        Thread.sleep(1000);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

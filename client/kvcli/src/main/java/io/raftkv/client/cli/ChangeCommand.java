@@ -11,8 +11,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Stack;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IParameterPreprocessor;
@@ -109,7 +107,7 @@ final class ChangeCommand {
       int code = process.waitFor();
       if (code == CTRL_C) {
         // The terminal sends the signal to kvcli as well, whose thread it interrupts in a moment.
-        var _ = new CountDownLatch(1).await(SIGNAL_MILLIS, TimeUnit.MILLISECONDS);
+        Thread.sleep(SIGNAL_MILLIS);
       }
       return code == 0 ? null : "the command ended with exit code " + code;
     } finally {

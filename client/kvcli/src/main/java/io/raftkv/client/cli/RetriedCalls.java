@@ -1,8 +1,6 @@
 package io.raftkv.client.cli;
 
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +59,7 @@ final class RetriedCalls implements AutoCloseable {
   /** Waits for this time, or until the thread is interrupted. The interrupt stays set. */
   static void pause(long millis) {
     try {
-      var _ = new CountDownLatch(1).await(millis, TimeUnit.MILLISECONDS);
+      Thread.sleep(millis);
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
     }

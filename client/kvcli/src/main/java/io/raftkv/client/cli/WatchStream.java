@@ -12,9 +12,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +105,7 @@ final class WatchStream {
                 CliFault.UNREACHABLE,
                 "could not reach " + calls.serverNames() + "; is the server up?");
       }
-      var _ = new CountDownLatch(1).await(pause, TimeUnit.MILLISECONDS);
+      Thread.sleep(pause);
       pause = Math.min(2 * pause, PAUSE_MAX_MILLIS);
     }
   }
