@@ -14,10 +14,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call with its retries, and the future of its result. Thread-safe. No thread blocks meanwhile.
+ * A call with its retries, and the future of its result. Thread-safe. No thread blocks while the
+ * call is under way.
  *
- * <p>Once an attempt may have been applied, the outcome is unknown until a server answers a later
- * attempt. That server knows the write by its request id, and returns the first outcome.
+ * <p>Once an attempt may have been applied, the outcome of the call is unknown, until a server
+ * answers a later attempt. That server recognises the write by its request id and returns the first
+ * outcome.
  */
 final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     extends CompletableFuture<T> implements ClientCore.Pending {
@@ -38,7 +40,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   private @Nullable Future<?> timer;
   private @Nullable String requestId;
   private Metadata sentHeaders = new Metadata();
-  private boolean rejected; // whether the credentials were; a second time is final
+  private boolean credentialsRejected; // once; a second rejection is final
   private boolean hopeful; // whether a retry may help at an endpoint that was tried
   private int attempts;
   private boolean maybeDone;
@@ -277,8 +279,10 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
 
   /** Returns the wait before the next attempt, or null if there is none. Requires the lock. */
   private @Nullable Duration waitAfter(AttemptFault fault) {
-    if (fault.status() == Status.Code.UNAUTHENTICATED && !rejected && !spec.anonymous()) {
-      rejected = true;
+    if (fault.status() == Status.Code.UNAUTHENTICATED
+        && !credentialsRejected
+        && !spec.anonymous()) {
+      credentialsRejected = true;
       if (core.dropToken(sentHeaders)) {
         return Duration.ZERO;
       }

@@ -7,6 +7,7 @@ import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.api.PageQuery;
+import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
@@ -19,6 +20,7 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.VersionedValue;
 import io.raftkv.protocol.kvstore.CompareAndSwapRequest;
 import io.raftkv.protocol.kvstore.CompareAndSwapResponse;
@@ -60,6 +62,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The service {@code kvstore.KVStore}, for clients of the first RaftKV. Thread-safe. */
 final class KvStoreService extends KVStoreGrpc.KVStoreImplBase {
+  /** The most bytes of keys in a page. A page has at least one key, however long. */
+  private static final long PAGE_BYTES_MAX = 3L << 20;
+
   private static final int LIMIT_DEFAULT = 1_000;
   private static final int LIMIT_MAX = 10_000;
 
@@ -281,8 +286,7 @@ final class KvStoreService extends KVStoreGrpc.KVStoreImplBase {
                   Long.MAX_VALUE,
                   ReadConsistency.LINEARIZABLE);
           KeyValueStore store = store();
-          answer.respond(
-              store, scans, query, page -> LegacyPages.response(page, request.getReverse()));
+          answer.respond(store, scans, query, page -> listResponse(page, request.getReverse()));
         });
   }
 
@@ -377,5 +381,25 @@ final class KvStoreService extends KVStoreGrpc.KVStoreImplBase {
   @Override
   public void watch(WatchRequest request, StreamObserver<WatchEvent> client) {
     watches.open(request, client);
+  }
+
+  private static ListResponse listResponse(PageReply.Page page, boolean reverse) {
+    ListResponse.Builder response = ListResponse.newBuilder();
+    Key last = null;
+    long bytes = 0;
+    for (KeyEntry entry : page.entries()) {
+      bytes += entry.key().size();
+      if (last != null && bytes > PAGE_BYTES_MAX) {
+        break;
+      }
+      last = entry.key();
+      response.addKeys(last.utf8());
+    }
+    boolean more = page.hasMore() || response.getKeysCount() < page.entries().size();
+    response.setCount(response.getKeysCount()).setTotal(response.getKeysCount()).setHasMore(more);
+    if (more && last != null) {
+      response.setNextCursor(ListCursor.after(last, reverse));
+    }
+    return response.build();
   }
 }

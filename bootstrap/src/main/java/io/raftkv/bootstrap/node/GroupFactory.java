@@ -30,7 +30,6 @@ import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
-import io.raftkv.bootstrap.config.WalSettings;
 import io.raftkv.bootstrap.limits.ConnectionWatch;
 import io.raftkv.bootstrap.metrics.LeaseMeters;
 import io.raftkv.bootstrap.metrics.RaftMeters;
@@ -128,7 +127,7 @@ final class GroupFactory implements AutoCloseable {
     WatchMeters meters = new WatchMeters(registry);
     Group group =
         new Group(
-            options(retention(), configuration.value(WalSettings.BATCH_BYTES)),
+            options(retention(), configuration.value(Settings.WAL_BATCH_BYTES)),
             configuration.value(Settings.RAFT_ENABLED) ? _ -> raft() : this::standalone,
             cache,
             clock,
@@ -153,7 +152,7 @@ final class GroupFactory implements AutoCloseable {
         new Group(
             options(
                 new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts),
-                Math.min(configuration.value(WalSettings.BATCH_BYTES), SHARD_BATCH_BYTES)),
+                Math.min(configuration.value(Settings.WAL_BATCH_BYTES), SHARD_BATCH_BYTES)),
             _ -> raft(shard, founders),
             new NoPointReadCache(),
             clock,
@@ -237,10 +236,10 @@ final class GroupFactory implements AutoCloseable {
     return new GroupOptions(
         retention,
         new CommitOptions(
-            configuration.value(WalSettings.BATCH_ENABLED),
-            Math.toIntExact(configuration.value(WalSettings.BATCH_SIZE)),
+            configuration.value(Settings.WAL_BATCH_ENABLED),
+            Math.toIntExact(configuration.value(Settings.WAL_BATCH_SIZE)),
             batchBytes,
-            configuration.value(WalSettings.BATCH_WAIT_TIME),
+            configuration.value(Settings.WAL_BATCH_WAIT_TIME),
             QUEUE_COMMANDS_MAX,
             heap.queueBytes(),
             configuration.value(Settings.WRITE_TIMEOUT)),
@@ -254,11 +253,11 @@ final class GroupFactory implements AutoCloseable {
             data,
             keys,
             new WalOptions(
-                Math.toIntExact(configuration.value(WalSettings.SEGMENT_SIZE)),
+                Math.toIntExact(configuration.value(Settings.WAL_SEGMENT_SIZE)),
                 configuration.value(Settings.SYNC_ON_WRITE),
                 configuration.value(Settings.SNAPSHOT_EVERY),
-                configuration.value(WalSettings.COMPACTION_ENABLED),
-                configuration.value(WalSettings.COMPACTION_MARGIN)),
+                configuration.value(Settings.WAL_COMPACTION_ENABLED),
+                configuration.value(Settings.WAL_COMPACTION_MARGIN)),
             log);
     return new StandaloneReplication(
         wal,

@@ -7,8 +7,8 @@ import io.raftkv.adapters.storage.cache.CaffeinePointReadCache;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.port.PointReadCache;
-import io.raftkv.bootstrap.config.CacheSettings;
 import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.health.DiskPace;
 import io.raftkv.bootstrap.health.DiskWatch;
 import io.raftkv.bootstrap.metrics.WalMeters;
@@ -46,9 +46,9 @@ final class StorageModule {
   @Provides
   @Singleton
   static PointReadCache cache(Configuration configuration) {
-    return configuration.value(CacheSettings.ENABLED)
+    return configuration.value(Settings.CACHE_ENABLED)
         ? new CaffeinePointReadCache(
-            configuration.value(CacheSettings.MAX_SIZE), configuration.value(CacheSettings.TTL))
+            configuration.value(Settings.CACHE_MAX_SIZE), configuration.value(Settings.CACHE_TTL))
         : new NoPointReadCache();
   }
 }

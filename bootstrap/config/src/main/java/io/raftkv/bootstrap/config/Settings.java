@@ -50,6 +50,83 @@ public final class Settings {
           "origins whose scripts may call from a browser, such as https://ui.example; * allows"
               + " all");
 
+  /** Whether concurrent writes share a sync. */
+  public static final Setting<Boolean> WAL_BATCH_ENABLED =
+      plain(
+          "wal.batch_enabled",
+          SettingType.BOOL,
+          "true",
+          "let concurrent writes share one sync to disk");
+
+  /** The largest number of writes in a log entry. */
+  public static final Setting<Long> WAL_BATCH_SIZE =
+      plain(
+          "wal.batch_size",
+          SettingType.number("writes", 1, 100_000),
+          "100",
+          "the largest number of writes in one log entry");
+
+  /** The largest size of a log entry, in bytes. */
+  public static final Setting<Long> WAL_BATCH_BYTES =
+      plain(
+          "wal.batch_bytes",
+          SettingType.number("bytes", 1, 64L << 20),
+          "1048576",
+          "the largest size of one log entry, in bytes");
+
+  /** The time for which writes gather in a batch while the log is busy. */
+  public static final Setting<Duration> WAL_BATCH_WAIT_TIME =
+      plain(
+          "wal.batch_wait_time",
+          SettingType.DURATION,
+          "10ms",
+          "how long writes may gather in a batch while the disk is busy; an idle disk gets them at"
+              + " once");
+
+  /** The size of a log segment, in bytes. */
+  public static final Setting<Long> WAL_SEGMENT_SIZE =
+      plain(
+          "wal.segment_size",
+          SettingType.number("bytes", 1 << 20, 1 << 30),
+          "67108864",
+          "the size of a log segment, in bytes");
+
+  /** Whether log entries are deleted once snapshots hold them. */
+  public static final Setting<Boolean> WAL_COMPACTION_ENABLED =
+      plain(
+          "wal.compaction_enabled",
+          SettingType.BOOL,
+          "true",
+          "delete log entries once both stored snapshots hold them");
+
+  /** The number of log entries that are kept although the older snapshot holds them. */
+  public static final Setting<Long> WAL_COMPACTION_MARGIN =
+      plain(
+          "wal.compaction_margin",
+          SettingType.number("entries", 0, Long.MAX_VALUE),
+          "100",
+          "how many log entries are kept although both stored snapshots hold them");
+
+  /** Whether point reads are cached. */
+  public static final Setting<Boolean> CACHE_ENABLED =
+      plain("cache.enabled", SettingType.BOOL, "true", "cache the results of reads of single keys");
+
+  /** The largest number of keys in the cache. */
+  public static final Setting<Long> CACHE_MAX_SIZE =
+      plain(
+          "cache.max_size",
+          SettingType.number("entries", 0, Long.MAX_VALUE),
+          "10000",
+          "the largest number of keys in the cache");
+
+  /** The time for which a key stays in the cache. */
+  public static final Setting<Duration> CACHE_TTL =
+      plain(
+          "cache.ttl",
+          SettingType.DURATION,
+          "0s",
+          "how long a key stays in the cache; 0 means no limit");
+
   /** The address for clients of etcd; empty if they are not served. */
   public static final Setting<Optional<HostPort>> ETCD_ADDR =
       plain(
@@ -388,8 +465,6 @@ public final class Settings {
     return SettingTable.merged(
         TABLE,
         ShardSettings.TABLE,
-        WalSettings.TABLE,
-        CacheSettings.TABLE,
         TransitionSettings.TABLE,
         EncryptionSettings.TABLE,
         BackupSettings.TABLE);

@@ -48,7 +48,7 @@ final class ConfigSourceTest {
     Configuration configuration = run(Map.of());
     assertEquals(new HostPort("", 8080), configuration.value(Settings.HTTP_ADDR));
     assertEquals(Path.of("./data"), configuration.value(Settings.DATA_DIR));
-    assertEquals(Duration.ofMillis(10), configuration.value(WalSettings.BATCH_WAIT_TIME));
+    assertEquals(Duration.ofMillis(10), configuration.value(Settings.WAL_BATCH_WAIT_TIME));
     assertEquals("json", configuration.value(Settings.LOG_FORMAT));
     assertFalse(configuration.isSet(Settings.HTTP_ADDR));
   }
@@ -83,10 +83,10 @@ final class ConfigSourceTest {
     Map<String, String> environment =
         Map.of("RAFTKV_CACHE__MAX_SIZE", "2", "RAFTKV_CACHE__TTL", "2s", "HOME", "/");
     Configuration configuration = run(environment, "--config", config, "--cache.max-size", "3");
-    assertEquals(3, configuration.value(CacheSettings.MAX_SIZE));
-    assertEquals(Duration.ofSeconds(2), configuration.value(CacheSettings.TTL));
-    assertEquals(1, configuration.value(WalSettings.BATCH_SIZE));
-    assertEquals(1_048_576, configuration.value(WalSettings.BATCH_BYTES));
+    assertEquals(3, configuration.value(Settings.CACHE_MAX_SIZE));
+    assertEquals(Duration.ofSeconds(2), configuration.value(Settings.CACHE_TTL));
+    assertEquals(1, configuration.value(Settings.WAL_BATCH_SIZE));
+    assertEquals(1_048_576, configuration.value(Settings.WAL_BATCH_BYTES));
   }
 
   @Test
@@ -111,7 +111,7 @@ final class ConfigSourceTest {
         file("c.yaml", "storage:\n  data_dir: ${BASE}/x/${SUB:-d}\ncache:\n  ttl: ${T:-5s}\n");
     Configuration configuration = run(Map.of("BASE", "/b", "SUB", ""), "--config", config);
     assertEquals(Path.of("/b/x/d"), configuration.value(Settings.DATA_DIR));
-    assertEquals(Duration.ofSeconds(5), configuration.value(CacheSettings.TTL));
+    assertEquals(Duration.ofSeconds(5), configuration.value(Settings.CACHE_TTL));
     String line = refusal(Map.of(), "--config", config);
     assertTrue(line.startsWith(config + ":2: ${BASE} is not set"), line);
   }
@@ -276,7 +276,7 @@ final class ConfigSourceTest {
   @ParameterizedTest
   @ValueSource(strings = {"--cache.enabled", "--cache.enabled=true", "--server.enable-grpc=false"})
   void booleanFlagsNeedNoValue(String flag) {
-    assertTrue(run(Map.of(), flag).value(CacheSettings.ENABLED));
+    assertTrue(run(Map.of(), flag).value(Settings.CACHE_ENABLED));
   }
 
   @Test
