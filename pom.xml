@@ -17,26 +17,26 @@
   <modules>
     <module>domain</module>
     <module>application</module>
-    <module>testkit</module>
+    <module>application/testkit</module>
     <module>adapters-storage</module>
     <module>adapters-storage/backup</module>
     <module>adapters-storage/keys</module>
     <module>adapters-http</module>
     <module>adapters-raft/ratis</module>
     <module>adapters-raft</module>
-    <module>protocol</module>
-    <module>protocol/etcd</module>
+    <module>adapters-grpc/protocol</module>
+    <module>adapters-grpc/protocol/etcd</module>
     <module>adapters-grpc</module>
     <module>adapters-grpc/etcd</module>
-    <module>client</module>
-    <module>client/testing</module>
-    <module>client/kvcli</module>
+    <module>adapters-grpc/client</module>
+    <module>adapters-grpc/client/testing</module>
+    <module>bootstrap/kvcli</module>
     <module>bootstrap/access</module>
     <module>bootstrap/config</module>
     <module>bootstrap/tools</module>
     <module>bootstrap</module>
     <module>bootstrap/embedded</module>
-    <module>benchmarks</module>
+    <module>bootstrap/benchmarks</module>
     <module>deploy/operator</module>
     <module>deploy/operator/tests</module>
     <module>architecture-tests</module>

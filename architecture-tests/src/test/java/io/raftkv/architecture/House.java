@@ -31,18 +31,18 @@ final class House {
           "adapters-raft",
           "adapters-grpc",
           "adapters-grpc/etcd",
-          "protocol",
-          "protocol/etcd",
-          "client",
-          "client/testing",
-          "client/kvcli",
+          "adapters-grpc/protocol",
+          "adapters-grpc/protocol/etcd",
+          "adapters-grpc/client",
+          "adapters-grpc/client/testing",
+          "bootstrap/kvcli",
           "bootstrap",
           "bootstrap/access",
           "bootstrap/config",
           "bootstrap/tools",
           "bootstrap/embedded",
-          "testkit",
-          "benchmarks");
+          "application/testkit",
+          "bootstrap/benchmarks");
 
   private House() {}
 

@@ -22,7 +22,7 @@ final class LayerIT {
   @Test
   void everyModuleAndEveryServerStarts() throws Exception {
     List<Path> path = new ArrayList<>(List.of(House.ROOT.resolve("bootstrap/target/lib")));
-    path.add(House.ROOT.resolve("benchmarks/target/lib")); // not part of the distribution
+    path.add(House.ROOT.resolve("bootstrap/benchmarks/target/lib")); // not part of the distribution
     path.add(House.ROOT.resolve("bootstrap/embedded/target/classes")); // nor is this
     path.add(House.ROOT.resolve("architecture-tests/target/layer-classes"));
     ModuleFinder finder = ModuleFinder.of(path.toArray(Path[]::new));

@@ -42,7 +42,7 @@ final class VariablesTest {
     Set<String> names = new TreeSet<>();
     for (String folder :
         List.of(
-            "client/kvcli/src/main",
+            "bootstrap/kvcli/src/main",
             "deploy/haproxy",
             "deploy/docker",
             "deploy/operator/src/dist")) {

@@ -1,0 +1,86 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.raftkv</groupId>
+    <artifactId>raftkv</artifactId>
+    <version>1.0.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>raftkv-benchmarks</artifactId>
+  <name>RaftKV benchmarks</name>
+
+  <dependencies>
+    <!--
+      The benchmarks start the server as a process, so it must be built first. It also brings the logging for the
+      write-ahead log.
+    -->
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap-access</artifactId></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId></dependency>
+    <dependency><groupId>io.grpc</groupId><artifactId>grpc-netty-shaded</artifactId></dependency>
+    <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-registry-prometheus</artifactId></dependency>
+    <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>
+    <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <annotationProcessorPaths>
+            <path><groupId>org.openjdk.jmh</groupId><artifactId>jmh-generator-annprocess</artifactId><version>${jmh.version}</version></path>
+          </annotationProcessorPaths>
+          <!--
+            These packages are not exported to other modules: the storage adapter's formats on disk, and bootstrap's
+            meters. The benchmarks measure them and need access. At run time there are no modules, because JMH starts
+            its processes with a class path.
+          -->
+          <compilerArgs combine.children="append">
+            <arg>--add-exports</arg><arg>io.raftkv.adapters.storage/io.raftkv.adapters.storage.codec=io.raftkv.benchmarks</arg>
+            <arg>--add-exports</arg><arg>io.raftkv.adapters.storage/io.raftkv.adapters.storage.disk=io.raftkv.benchmarks</arg>
+            <arg>--add-exports</arg><arg>io.raftkv.adapters.storage/io.raftkv.adapters.storage.snapshot=io.raftkv.benchmarks</arg>
+            <arg>--add-exports</arg><arg>io.raftkv.bootstrap/io.raftkv.bootstrap.metrics=io.raftkv.benchmarks</arg>
+          </compilerArgs>
+        </configuration>
+      </plugin>
+      <!-- Delete the jars of earlier builds, which would be on the class path beside the new ones. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>old-jars</id>
+            <phase>prepare-package</phase>
+            <goals><goal>clean</goal></goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset><directory>${project.build.directory}/lib</directory></fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-assembly-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>lib</id>
+            <phase>package</phase>
+            <goals><goal>single</goal></goals>
+            <configuration>
+              <descriptors><descriptor>${maven.multiModuleProjectDirectory}/.mvn/lib.xml</descriptor></descriptors>
+              <finalName>lib</finalName>
+              <appendAssemblyId>false</appendAssemblyId>
+              <attach>false</attach>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

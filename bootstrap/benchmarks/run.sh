@@ -1,0 +1,107 @@
+#!/usr/bin/env bash
+# Runs the benchmarks one after the other and writes a report in Markdown. "full" takes about half an hour. "quick"
+# takes a few minutes, but its figures mean little. docs/benchmarks.md explains what is measured.
+# Usage: run.sh [full|quick] [REPORT]
+# Environment: DIST     the distribution; by default the one that make dist has built
+#              BENCH_DIR  the folder for data during the run, on a real disk and not on a file system in memory
+#              PORT     the first of the ports on which the servers listen; by default any free ones
+#              SECTIONS   the parts to run; by default all of one node: machine jmh commit snapshots size redis;
+#                         "machine cluster" for three nodes, "machine grpc watchers" for gRPC,
+#                         "machine etcd" for etcd's own benchmark program,
+#                         "machine shards-growth shards-costs shards-many" for shards
+#              DOCS       a document in which the report replaces the text between two marks
+#              MARKS      the name of these marks: "report" by default, "cluster report" for three nodes,
+#                         "grpc report" for gRPC, "etcd report", "shards report"
+set -euo pipefail
+cd "$(dirname "$0")/../.."
+effort=${1:-full}
+report=${2:-target/benchmarks.md}
+dist=${DIST:-$(echo bootstrap/target/dist/raftkv-*/ | cut -d' ' -f1)}
+folder=${BENCH_DIR:-benchmarks/target/data}
+sections=${SECTIONS:-machine jmh commit snapshots size redis}
+lib=bootstrap/benchmarks/target/lib
+begin="<!-- ${MARKS:-report}: generated -->"
+end="<!-- end of ${MARKS:-report} -->"
+
+fail() {
+  echo "run.sh: $1" >&2
+  exit 1
+}
+case $effort in full | quick) ;; *) fail "the effort is full or quick, not $effort" ;; esac
+[ -d "$dist/bin" ] || fail "there is no distribution in $dist: run make dist first"
+[ -d "$lib" ] || fail "the benchmarks are not built: run make dist first"
+programs="etcd etcdctl wrk curl"
+case " $sections " in *" redis "*) programs="$programs redis-server redis-benchmark" ;; esac
+case " $sections " in *" cluster "* | *" grpc "* | *" encryption "*) programs="$programs h2load" ;; esac
+for program in $programs; do
+  command -v "$program" >/dev/null ||
+    fail "$program is not installed; on Debian: apt-get install etcd-server etcd-client redis-server redis-tools wrk nghttp2-client curl"
+done
+case " $sections " in *" etcd "*)
+  command -v benchmark >/dev/null ||
+    fail "benchmark is not installed; in etcd's sources: go build -o /usr/local/bin/benchmark ./tools/benchmark" ;;
+esac
+if [ -n "${DOCS:-}" ]; then
+  grep -qxF "$begin" "$DOCS" && grep -qxF "$end" "$DOCS" || fail "$DOCS lacks the marks $begin and $end"
+fi
+
+# Use the same Java and the same JVM flags as the distribution for measurements within one process.
+. "$dist/bin/find-java"
+export JAVA_HOME="${JAVA%/bin/java}"
+g1=$(sed -n 's/.*collector="\(-XX:G1.*\) $collector".*/\1/p' "$dist/bin/kvstore" | sed 's/\$region/8m/')
+flags=$(sed -n 's/^  $collector \(.*\) \\$/\1/p' "$dist/bin/kvstore" | sed 's/\$initial/96m/')
+[ -n "$g1" ] && [ -n "$flags" ] || fail "found no flags in $dist/bin/kvstore"
+flags="-XX:+UseG1GC $g1 $flags"
+
+measure() { # SECTION FLAGS...
+  local section=$1
+  shift
+  # Use the class path, not modules: JMH finds its benchmarks there, and passes the class path to its processes.
+  # shellcheck disable=SC2086
+  "$JAVA" $flags -Xlog:disable -Xlog:all=error:stderr -XX:+DisplayVMOutputToStderr \
+    --enable-native-access=ALL-UNNAMED "$@" -Draftkv.bench.dir="$folder" -Draftkv.bench.port="${PORT:-0}" \
+    -Draftkv.bench.dist="$dist" -cp "$lib/*" io.raftkv.benchmarks.Benchmarks "$section" "$effort"
+}
+
+section() {
+  case $1 in
+    # A fixed heap size, so that no figure depends on when the heap grows.
+    # JMH itself still uses methods of which the JDK warns.
+    jmh) measure jmh -Xms3g -Xmx3g --sun-misc-unsafe-memory-access=allow ;;
+    redis)
+      if [ "$effort" = quick ]; then
+        SECONDS_EACH=1 WARM=2 bootstrap/benchmarks/redis.sh "$dist" "$folder"
+      else
+        bootstrap/benchmarks/redis.sh "$dist" "$folder"
+      fi
+      ;;
+    *) measure "$1" ;;
+  esac
+}
+
+mkdir -p "$(dirname "$report")"
+rm -rf "$folder"
+{
+  if [ "$effort" = quick ]; then
+    echo "**A quick trial, whose figures mean little.**"
+    echo
+  fi
+  for name in $sections; do
+    echo "run.sh: $name, from $(date +%T) on" >&2
+    section "$name"
+    echo
+  done
+  echo "Made by \`bootstrap/benchmarks/run.sh $effort\` with the JVM flags \`$flags\` (JMH: and \`-Xms3g -Xmx3g\`)."
+} >"$report.part"
+mv "$report.part" "$report"
+rm -rf "$folder"
+if [ -n "${DOCS:-}" ]; then
+  awk -v begin="$begin" -v end="$end" -v report="$report" '
+    $0 == end { inside = 0 }
+    !inside { print }
+    $0 == begin { inside = 1; print ""; while ((getline line < report) > 0) print line; print "" }
+  ' "$DOCS" >"$DOCS.part"
+  cat "$DOCS.part" >"$DOCS"
+  rm "$DOCS.part"
+fi
+echo "run.sh: the report is in $report" >&2

@@ -1,0 +1,217 @@
+package io.raftkv.benchmarks.cluster;
+
+import io.raftkv.benchmarks.store.WorkFolder;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * A cluster whose keys lie in numbered slices, which can become shards. One thread at a time may
+ * split.
+ */
+final class ShardedServers implements AutoCloseable {
+  /** The number of keys in a slice that is filled. */
+  static final int KEYS = 5_000;
+
+  private static final int BATCH = 500;
+  private static final String VALUE = "x".repeat(100);
+  private static final String SHARDS = "/cluster/shards";
+  private static final String SCRIPT = "bootstrap/benchmarks/load/shards.lua";
+  private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+  private final WorkFolder folder;
+  private final RaftServers servers;
+  private final Map<Integer, String> shardOfSlice = new HashMap<>();
+
+  /** Requests to one node, for the keys of these slices. */
+  record Load(int node, List<Integer> slices, int connections) {}
+
+  /** The result of loads that ran at the same time. The latencies are those of the first load. */
+  record Result(double perSecond, double cpuMicros, double p50Micros, double p99Micros) {}
+
+  ShardedServers(int nodes) throws IOException {
+    folder = WorkFolder.create("shards");
+    servers =
+        new RaftServers(Path.of(System.getProperty("raftkv.bench.dist")), folder.path(), nodes);
+  }
+
+  /**
+   * Starts the nodes, and fills this number of slices. Replicas and leaders stay where they are.
+   */
+  void start(int slices) throws IOException, InterruptedException {
+    // On a few cores, the optimising compilers of seven JVMs would work for longer than the run.
+    servers.start(
+        Map.of(
+            "KVSTORE_OPTS",
+            "-Xmx1g -XX:TieredStopAtLevel=1",
+            "RAFTKV_SHARDS__BALANCE_EVERY",
+            "0s",
+            "RAFTKV_SHARDS__BALANCE_LEADERS_EVERY",
+            "0s"));
+    for (int first = 0; first < slices * KEYS; first += BATCH) {
+      var _ =
+          send(
+              "POST",
+              "/txn",
+              IntStream.range(first, first + BATCH)
+                  .mapToObj(
+                      key ->
+                          "{\"op\":\"put\",\"key\":\"%s%d\",\"value\":\"%s\"}"
+                              .formatted(prefix(key / KEYS), key % KEYS, VALUE))
+                  .collect(Collectors.joining(",", "{\"then\":[", "]}")));
+    }
+  }
+
+  private static String prefix(int slice) {
+    return "s" + (1_000 + slice) + "-";
+  }
+
+  private String send(String method, String path, String body)
+      throws IOException, InterruptedException {
+    return servers.send(
+        HttpRequest.newBuilder(servers.clientUri(servers.leader()).resolve(path))
+            .timeout(PATIENCE)
+            .method(method, HttpRequest.BodyPublishers.ofString(body))
+            .build());
+  }
+
+  /** Writes one key of the slice, and returns how long that took, in nanoseconds. */
+  long timePut(int slice) throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    var _ = send("PUT", "/keys/" + prefix(slice) + 0, VALUE);
+    return System.nanoTime() - began;
+  }
+
+  /** Begins to give the slices from {@code first} to before {@code end} one shard. */
+  void split(int first, int end) throws IOException, InterruptedException {
+    String range = "{\"from\":\"%s\",\"to\":\"%s\"}".formatted(prefix(first), prefix(end));
+    String id = find("\"id\":(\\d+)", send("POST", SHARDS, range));
+    IntStream.range(first, end).forEach(slice -> shardOfSlice.put(slice, id));
+  }
+
+  private static String find(String pattern, String text) {
+    Matcher found = Pattern.compile(pattern).matcher(text);
+    if (!found.find()) {
+      throw new IllegalStateException("no " + pattern + " in " + text);
+    }
+    return found.group(1);
+  }
+
+  /** Returns whether all shards have their keys and a leader. */
+  private boolean rests() throws IOException, InterruptedException {
+    String table = send("GET", SHARDS, "");
+    return !table.contains("\"filling\"")
+        && !table.contains("\"leader_id\":\"\"")
+        && shardOfSlice.values().stream().allMatch(id -> table.contains("{\"id\":" + id + ","));
+  }
+
+  void awaitRest() throws IOException, InterruptedException {
+    long began = System.nanoTime();
+    while (!rests()) {
+      checkPatience(began);
+      servers.runFor(Duration.ofMillis(250));
+    }
+  }
+
+  private void checkPatience(long beganNanos) throws IOException, InterruptedException {
+    if (System.nanoTime() - beganNanos > PATIENCE.toNanos()) {
+      throw new IllegalStateException("the shards do not serve: " + send("GET", SHARDS, ""));
+    }
+  }
+
+  private String field(int slice, String pattern) throws IOException, InterruptedException {
+    return find(
+        "\\{\"id\":" + shardOfSlice.getOrDefault(slice, "0") + ",.*?" + pattern,
+        send("GET", SHARDS, ""));
+  }
+
+  int leaderOf(int slice) throws IOException, InterruptedException {
+    return Integer.parseInt(field(slice, "\"leader_id\":\"n(\\d+)")) - 1;
+  }
+
+  /** Returns a node that does not lead the slice's shard, with a replica of it or without one. */
+  int otherNode(int slice, boolean withReplica) throws IOException, InterruptedException {
+    String nodes = field(slice, "\"nodes\":\\[(.*?)]");
+    int leader = leaderOf(slice);
+    return IntStream.range(0, servers.count())
+        .filter(node -> node != leader && nodes.contains(servers.nameOf(node)) == withReplica)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /** Runs the loads at the same time. Fails if a request fails, since failures would look fast. */
+  Result run(String kind, List<Load> loads, int seconds) throws InterruptedException {
+    Duration before = servers.cpu();
+    List<Generated> all = new ArrayList<>();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (Future<Generated> one :
+          loads.stream()
+              .map(load -> threads.submit(() -> generate(kind, load, seconds)))
+              .toList()) {
+        all.add(one.get());
+      }
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    }
+    if (all.stream().anyMatch(one -> one.failed() > 0)) {
+      throw new IllegalStateException(kind + " requests have failed: " + all);
+    }
+    return new Result(
+        all.stream().mapToDouble(one -> one.requests() / one.seconds()).sum(),
+        servers.cpu().minus(before).toNanos()
+            / 1e3
+            / all.stream().mapToDouble(Generated::requests).sum(),
+        all.getFirst().p50Micros(),
+        all.getFirst().p99Micros());
+  }
+
+  private Generated generate(String kind, Load load, int seconds) throws InterruptedException {
+    List<String> arguments = new ArrayList<>(List.of(kind, Integer.toString(KEYS)));
+    load.slices().forEach(slice -> arguments.add(prefix(slice)));
+    return Wrk.run(servers.clientUri(load.node()), SCRIPT, arguments, load.connections(), seconds);
+  }
+
+  /** Returns the share of a core that a node uses while no client calls. */
+  double idleCores(Duration time) throws InterruptedException {
+    Duration before = servers.cpu();
+    long began = System.nanoTime();
+    servers.runFor(time);
+    return (double) servers.cpu().minus(before).toNanos()
+        / (System.nanoTime() - began)
+        / servers.count();
+  }
+
+  /** Returns the mean resident memory of the nodes. */
+  long residentBytes() throws IOException {
+    return servers.residentBytes() / servers.count();
+  }
+
+  /** Returns the mean of a metric over the nodes. */
+  long mean(String metric) throws IOException, InterruptedException {
+    double sum = 0;
+    for (int node = 0; node < servers.count(); node++) {
+      sum += servers.metrics(node).sum(metric);
+    }
+    return Math.round(sum / servers.count());
+  }
+
+  @Override
+  public void close() throws IOException {
+    servers.kill();
+    servers.close();
+    folder.close();
+  }
+}
