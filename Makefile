@@ -33,7 +33,7 @@ test-rest:          ## run all other tests; as root, installs what they need
 	@MVN="$(MVN)" .ci/rest
 test-integration: verify test-rest  ## both
 test-chaos:         ## inject random faults into a cluster and check all responses: SECONDS=600 SEED=n
-	$(MVN) -q verify -pl bootstrap -am -Dtest=none -Dit.test=$(CHAOS) \
+	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=$(CHAOS) \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
 	  -Draftkv.chaos.seconds=$(SECONDS) $(if $(SEED),-Draftkv.chaos.seed=$(SEED)) \
 	  $(if $(FAULTS),-Draftkv.chaos.faults=$(FAULTS)) \
@@ -44,10 +44,10 @@ test-operator:      ## run all scenarios of the Kubernetes operator against a re
 	$(MVN) -q verify -pl deploy/operator/tests -am -Dtest=none -Dit.test='io/raftkv/operator/**/*IT' \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 test-recipes:       ## run the recipes of the manual that need no Kubernetes, also the long ones; see docs/hacking.md
-	$(MVN) -q verify -pl bootstrap -am -Dtest=none -Dit.test='*RecipesIT' \
+	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test='*RecipesIT' \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
 soak:               ## test random power losses and kills for longer; a failure prints its seed
-	$(MVN) -q verify -pl adapters-storage,bootstrap -am -Dtest=PowerLossTest -Dit.test=KillLoopIT \
+	$(MVN) -q verify -pl adapters-storage,architecture-tests/system -am -Dtest=PowerLossTest -Dit.test=KillLoopIT \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
 	  -Draftkv.rest -Draftkv.histories=$(HISTORIES) -Draftkv.minutes=$(MINUTES) \
 	  -Djunit.jupiter.execution.timeout.default=24h

@@ -39,6 +39,8 @@
     <module>bootstrap/benchmarks</module>
     <module>deploy/operator</module>
     <module>deploy/operator/tests</module>
+    <module>architecture-tests/history</module>
+    <module>architecture-tests/system</module>
     <module>architecture-tests</module>
   </modules>
 
@@ -122,6 +124,7 @@
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-domain</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-application</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-history</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-storage</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-adapters-keys</artifactId><version>${project.version}</version></dependency>

@@ -13,7 +13,6 @@
   <properties>
     <!-- If true, servers under test start without AOT caches, so the build need not record them first. -->
     <raftkv.cold>true</raftkv.cold>
-    <test.reads>io.raftkv.bootstrap=com.fasterxml.jackson.core,org.yaml.snakeyaml</test.reads>
   </properties>
 
   <dependencies>
@@ -48,15 +47,6 @@
               <annotationProcessorPaths>
                 <path><groupId>com.google.dagger</groupId><artifactId>dagger-compiler</artifactId><version>${dagger.version}</version></path>
               </annotationProcessorPaths>
-            </configuration>
-          </execution>
-          <!-- Tests read JSON and YAML. In the product, only the modules below this one do. -->
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>--add-reads</arg><arg>${test.reads}</arg>
-              </compilerArgs>
             </configuration>
           </execution>
           <!--
@@ -133,37 +123,6 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <argLine>@{coverage.jvm} ${brief.jvm} --add-reads ${test.reads}</argLine>
-          <!-- Tests run one after the other, except for classes with @BesideOthers. -->
-          <systemPropertyVariables>
-            <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
-            <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
-            <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <!-- Two classes run at a time, and never more: their clusters would starve each other. -->
-          <systemPropertyVariables>
-            <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
-            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>2</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
-            <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
-            <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
-            <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
-          </systemPropertyVariables>
-          <!-- These take some minutes. make test-recipes runs them. -->
-          <excludes><exclude>**/LongRecipesIT.java</exclude><exclude>**/PatroniRecipesIT.java</exclude></excludes>
-          <!-- For tests that call the service of the first gRPC clients. -->
-          <argLine>@{coverage.jvm} ${brief.jvm} --add-reads ${test.reads},io.raftkv.protocol</argLine>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>
           <execution>
@@ -235,22 +194,6 @@
       <activation><property><name>maven.test.skip</name><value>!true</value></property></activation>
       <dependencies>
         <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
-        <!-- The S3 server for tests of backups. -->
-        <dependency><groupId>io.github.robothy</groupId><artifactId>local-s3-rest</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
-        <!-- The web console is tested in Chromium. axe-core checks whether it is accessible. -->
-        <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-support</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><scope>test</scope></dependency>
-        <!-- Helm itself renders the chart, as a library. The result is read into the types of the Kubernetes API. -->
-        <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>linux-amd64</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-rbac</artifactId><scope>test</scope></dependency>
-        <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><scope>test</scope></dependency>
       </dependencies>
       <build>
         <plugins>
@@ -285,35 +228,6 @@
       <id>chosen-tests</id>
       <activation><property><name>it.test</name></property></activation>
       <properties><raftkv.cold>${skipITs}</raftkv.cold></properties>
-    </profile>
-    <!-- In continuous integration, a failed test on real processes runs again if it is marked with @MayRunAgain. -->
-    <profile>
-      <id>may-run-again</id>
-      <activation><property><name>raftkv.may-run-again</name></property></activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>default</id>
-                <configuration><excludedGroups>may-run-again</excludedGroups></configuration>
-              </execution>
-              <execution>
-                <id>may-run-again</id>
-                <goals><goal>integration-test</goal></goals>
-                <configuration>
-                  <groups>may-run-again</groups>
-                  <rerunFailingTestsCount>1</rerunFailingTestsCount>
-                  <!-- A class may have tests in both executions, so each execution writes its own report. -->
-                  <reportNameSuffix>may-run-again</reportNameSuffix>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

@@ -1,6 +1,5 @@
 /**
- * Support for tests: fakes of the ports, test suites that every adapter of a port must pass, and
- * checkers of histories.
+ * Support for tests: fakes of the ports, and test suites that every adapter of a port must pass.
  */
 @org.jspecify.annotations.NullMarked
 module io.raftkv.testkit {
@@ -15,7 +14,6 @@ module io.raftkv.testkit {
   exports io.raftkv.testkit;
   exports io.raftkv.testkit.access;
   exports io.raftkv.testkit.backup;
-  exports io.raftkv.testkit.history;
   exports io.raftkv.testkit.keys;
   exports io.raftkv.testkit.tls;
 }

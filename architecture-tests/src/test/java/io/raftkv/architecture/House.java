@@ -42,6 +42,7 @@ final class House {
           "bootstrap/tools",
           "bootstrap/embedded",
           "application/testkit",
+          "architecture-tests/history",
           "bootstrap/benchmarks");
 
   private House() {}

@@ -40,6 +40,7 @@ final class ModulesTest {
           Map.entry("client.cli", Set.of("client", "protocol.etcd")),
           Map.entry("embedded", Set.of("bootstrap", "client")),
           Map.entry("testkit", Set.of("application")),
+          Map.entry("history", Set.of("domain")),
           Map.entry("bootstrap.access", Set.of("application")),
           Map.entry(
               "bootstrap.config",

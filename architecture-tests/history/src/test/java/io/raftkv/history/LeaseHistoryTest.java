@@ -1,0 +1,101 @@
+package io.raftkv.history;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.history.LeaseHistory.Event;
+import io.raftkv.history.Reign.Served;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Judges small histories of a lease with a time to live of 100 ns. */
+final class LeaseHistoryTest {
+  private static final List<Reign> ONE_LEADER = List.of(new Reign(0, 1_000));
+  private static final Duration GRACE = Duration.ofNanos(20);
+
+  private static List<String> faults(List<Reign> reigns, Event... events) {
+    LeaseHistory history = new LeaseHistory("a1", Duration.ofNanos(100));
+    for (Event event : events) {
+      history.add(event);
+    }
+    return history.faults(reigns, GRACE);
+  }
+
+  private static void expect(String fault, List<Reign> reigns, Event... events) {
+    List<String> faults = faults(reigns, events);
+    assertEquals(1, faults.size(), faults::toString);
+    assertTrue(faults.getFirst().contains(fault), faults::toString);
+  }
+
+  @Test
+  void acceptsALeaseThatEndsInTime() {
+    assertEquals(
+        List.of(),
+        faults(
+            ONE_LEADER,
+            new Event.Renewed(0, 5, 100),
+            new Event.Renewed(50, 60, 100),
+            new Event.Seen(170, 175, 0),
+            new Event.Gone(170, 180),
+            new Event.Gone(190, 195)));
+  }
+
+  @Test
+  void detectsALeaseThatEndsEarly() {
+    expect("too early", ONE_LEADER, new Event.Renewed(10, 20, 100), new Event.Gone(90, 109));
+    assertEquals(
+        List.of(), faults(ONE_LEADER, new Event.Renewed(10, 20, 100), new Event.Gone(90, 110)));
+    expect("too early", ONE_LEADER, new Event.Seen(10, 20, 50), new Event.Gone(30, 40));
+  }
+
+  @Test
+  void detectsALeaseThatComesBack() {
+    expect("came back", ONE_LEADER, new Event.Gone(10, 20), new Event.Seen(21, 30, 0));
+    expect("too early", ONE_LEADER, new Event.Gone(10, 20), new Event.Renewed(21, 30, 100));
+    assertEquals(List.of(), faults(ONE_LEADER, new Event.Gone(10, 20), new Event.Seen(20, 30, 0)));
+  }
+
+  @Test
+  void detectsALeaseThatStays() {
+    Event renewed = new Event.Renewed(0, 10, 100);
+    expect("overdue", ONE_LEADER, renewed, new Event.Seen(131, 140, 0));
+    assertEquals(List.of(), faults(ONE_LEADER, renewed, new Event.Seen(130, 140, 0)));
+  }
+
+  @Test
+  void aRenewalWithoutAnswerMayHaveExtendedTheLease() {
+    Event renewed = new Event.Renewed(0, 10, 100);
+    Event maybe = new Event.MaybeRenewed(50, 80);
+    assertEquals(List.of(), faults(ONE_LEADER, renewed, maybe, new Event.Seen(200, 210, 0)));
+    expect("overdue", ONE_LEADER, renewed, maybe, new Event.Seen(201, 210, 0));
+    assertEquals(List.of(), faults(ONE_LEADER, renewed, maybe, new Event.Gone(101, 102)));
+  }
+
+  @Test
+  void onlyTheTimeOfOneLeaderCounts() {
+    Event renewed = new Event.Renewed(0, 10, 100);
+    Event seen = new Event.Seen(300, 310, 0);
+    List<Reign> two = List.of(new Reign(0, 150), new Reign(200, 1_000));
+    assertEquals(List.of(), faults(two, renewed, seen));
+    assertEquals(List.of(), faults(List.of(), renewed, seen));
+    expect("overdue", two, renewed, new Event.Seen(321, 330, 0));
+  }
+
+  @Test
+  void aReignEndsWithItsTermOrInSilence() {
+    List<Served> writes =
+        List.of(
+            new Served(40, 1),
+            new Served(10, 1),
+            new Served(25, 1),
+            new Served(61, 1),
+            new Served(70, 1),
+            new Served(75, 2),
+            new Served(80, 2));
+    assertEquals(
+        List.of(new Reign(10, 40), new Reign(61, 70), new Reign(75, 80)),
+        Reign.of(writes, Duration.ofNanos(20)));
+    assertEquals(List.of(), Reign.of(List.of(), GRACE));
+  }
+}

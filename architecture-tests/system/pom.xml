@@ -1,0 +1,112 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.raftkv</groupId>
+    <artifactId>raftkv</artifactId>
+    <version>1.0.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>raftkv-system-tests</artifactId>
+  <name>RaftKV system tests</name>
+
+  <dependencies>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-bootstrap</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-history</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.raftkv</groupId><artifactId>raftkv-testkit</artifactId><scope>test</scope></dependency>
+    <!-- Only for the order: the clusters of that module's tests must not run beside these. -->
+    <dependency>
+      <groupId>io.raftkv</groupId><artifactId>raftkv-embedded</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <!-- The S3 server for tests of backups. -->
+    <dependency><groupId>io.github.robothy</groupId><artifactId>local-s3-rest</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
+    <!-- The web console is tested in Chromium. axe-core checks whether it is accessible. -->
+    <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-support</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><scope>test</scope></dependency>
+    <!-- Helm itself renders the chart, as a library. The result is read into the types of the Kubernetes API. -->
+    <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>helm-java</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.marcnuri.helm-java</groupId><artifactId>linux-amd64</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-networking</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-rbac</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fabric8</groupId><artifactId>openshift-model-monitoring</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <configuration>
+          <!-- This module has only tests, so the folder of main classes does not exist. -->
+          <compilerArgs combine.children="append"><arg>-Xlint:-path</arg></compilerArgs>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <!-- Tests run one after the other, except for classes with @BesideOthers. -->
+          <systemPropertyVariables>
+            <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+            <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>4</junit.jupiter.execution.parallel.config.fixed.parallelism>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- Two classes run at a time, and never more: their clusters would starve each other. -->
+          <systemPropertyVariables>
+            <junit.jupiter.execution.parallel.mode.classes.default>concurrent</junit.jupiter.execution.parallel.mode.classes.default>
+            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>2</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
+            <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
+            <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
+          </systemPropertyVariables>
+          <!-- These take some minutes. make test-recipes runs them. -->
+          <excludes><exclude>**/LongRecipesIT.java</exclude><exclude>**/PatroniRecipesIT.java</exclude></excludes>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- In continuous integration, a failed test on real processes runs again if it is marked with @MayRunAgain. -->
+    <profile>
+      <id>may-run-again</id>
+      <activation><property><name>raftkv.may-run-again</name></property></activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default</id>
+                <configuration><excludedGroups>may-run-again</excludedGroups></configuration>
+              </execution>
+              <execution>
+                <id>may-run-again</id>
+                <goals><goal>integration-test</goal></goals>
+                <configuration>
+                  <groups>may-run-again</groups>
+                  <rerunFailingTestsCount>1</rerunFailingTestsCount>
+                  <!-- A class may have tests in both executions, so each execution writes its own report. -->
+                  <reportNameSuffix>may-run-again</reportNameSuffix>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,122 @@
+package io.raftkv.system.deployment;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Starts the distribution's programs from folders whose names mean something to a shell. */
+final class ProgramsTest {
+  private static final List<String> PROGRAMS = List.of("kvstore", "kvcli", "raftkv");
+
+  @TempDir Path temporary;
+  private Path folder;
+  private FakeJvm jvm;
+
+  @BeforeEach
+  void createJvm() throws IOException {
+    folder = temporary.toRealPath();
+    jvm = new FakeJvm(folder.resolve("a Java's $HOME"));
+  }
+
+  private void assertStarts(Path distribution, String program, String command) throws Exception {
+    FakeJvm.Ended ended = jvm.run(folder, Map.of(), command, "a  b", "*");
+    assertEquals(0, ended.code(), ended::toString);
+    List<String> lines = ended.lines();
+    assertTrue(lines.contains("modules " + distribution.resolve("lib")), lines::toString);
+    assertEquals(List.of("a  b", "*"), lines.subList(lines.size() - 2, lines.size()));
+    if (!program.equals("raftkv")) {
+      String cache = program.equals("kvstore") ? "raftkv.aot" : "kvcli.aot";
+      assertTrue(lines.contains("cache " + cache), lines::toString);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "two  words", "it's", "\"quoted\"", "$HOME", "*", "[a]?", "a;b", "a&b", "a|b", "(a)",
+            "{a,b}",
+        "100%41", "`id`", "back\\slash", "~", "#a", "!a", "<a>", "a=b", "-e", "--", "cl\u00e9"
+      })
+  void programsStartFromAnyFolder(String name) throws Exception {
+    Path distribution = folder.resolve(name);
+    FakeJvm.install(distribution);
+    for (String program : PROGRAMS) {
+      assertStarts(distribution, program, distribution.resolve("bin/" + program).toString());
+      assertStarts(distribution, program, name + "/bin/" + program);
+      Path link = folder.resolve("-link to " + program);
+      Files.createSymbolicLink(link, Path.of(name, "bin", program));
+      assertStarts(distribution, program, link.toString());
+    }
+    assertStarts(distribution, "kvstore", "./" + name + "/bin/kvstore");
+  }
+
+  @Test
+  @EnabledOnOs(value = OS.LINUX, disabledReason = "other systems have no names for open files")
+  void theModulePathHasTheSameTextInEveryFolder() throws Exception {
+    // The JVM uses a start cache only then. A colon would end the path.
+    for (String name : List.of("a", "b:c")) {
+      FakeJvm.install(folder.resolve(name));
+      for (String program : PROGRAMS) {
+        assertStarts(folder.resolve(name), program, name + "/bin/" + program);
+        List<String> lines = jvm.run(folder, Map.of(), name + "/bin/" + program).lines();
+        assertTrue(lines.contains("path /proc/self/fd/7"), lines::toString);
+      }
+    }
+  }
+
+  @Test
+  void aColonInThePathIsNamedWhereJavaCannotAvoidIt() throws Exception {
+    FakeJvm.install(folder.resolve("b:c"));
+    Path script = folder.resolve("b:c/bin/find-java");
+    String linux = Files.readString(script);
+    Files.writeString(script, linux.replace("/proc/self/fd/7", "/nowhere")); // as on macOS
+    for (String program : PROGRAMS) {
+      FakeJvm.Ended ended = jvm.run(folder, Map.of(), "b:c/bin/" + program);
+      assertEquals(1, ended.code());
+      assertEquals(
+          List.of(
+              program
+                  + ": Java cannot load programs from "
+                  + folder.resolve("b:c/lib")
+                  + ", because the path has a colon; move the folder of RaftKV to a path without"
+                  + " one"),
+          ended.lines());
+    }
+  }
+
+  @Test
+  void theJavaOfAPackageGoesBeforeThatOfTheMachine() throws Exception {
+    FakeJvm.install(folder.resolve("dist"));
+    Files.move(folder.resolve("a Java's $HOME"), folder.resolve("dist/java"));
+    for (String program : PROGRAMS) {
+      FakeJvm.Ended ended = jvm.run(folder, Map.of("PATH", "/usr/bin:/bin"), "dist/bin/" + program);
+      assertTrue(ended.lines().contains("modules " + folder.resolve("dist/lib")), ended::toString);
+    }
+  }
+
+  @Test
+  void flagsInVariablesAreNoFilePatterns() throws Exception {
+    FakeJvm.install(folder.resolve("dist"));
+    Files.createFile(folder.resolve("-Dhosts=a.local"));
+    Map<String, String> flags =
+        Map.of("KVSTORE_OPTS", "-Dhosts=*.local -Da=b", "KVCLI_OPTS", "-Dhosts=*.local -Da=b");
+    for (String program : List.of("kvstore", "kvcli")) {
+      List<String> lines = jvm.run(folder, flags, "dist/bin/" + program).lines();
+      assertTrue(lines.contains("-Dhosts=*.local") && lines.contains("-Da=b"), lines::toString);
+      assertFalse(lines.contains("-Dhosts=a.local"), lines::toString);
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.raftkv.system.deployment;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.domain.state.Footprint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The initial heap and the garbage collector that bin/kvstore chooses. */
+final class ServerHeapTest {
+  @TempDir Path folder;
+  private FakeJvm jvm;
+
+  @BeforeEach
+  void install() throws IOException {
+    jvm = new FakeJvm(folder.resolve("java"));
+    FakeJvm.install(folder.resolve("dist"));
+  }
+
+  private FakeJvm.Ended start(String variable, String flags) throws Exception {
+    return jvm.run(folder, Map.of(variable, flags), "dist/bin/kvstore");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KVSTORE_OPTS, '', -Xms96m",
+    "KVSTORE_OPTS, -Xmx96m, -Xms96m",
+    "KVSTORE_OPTS, -Xmx2g, -Xms96m",
+    "KVSTORE_OPTS, -Xmx64m, -Xms65536k",
+    "KVSTORE_OPTS, -Da=b -Xmx65536K, -Xms65536k",
+    "KVSTORE_OPTS, -Xmx67108864, -Xms65536k",
+    "KVSTORE_OPTS, -XX:MaxHeapSize=64M, -Xms65536k",
+    "KVSTORE_OPTS, -Xmx64m -Xmx1T, -Xms96m",
+    "KVSTORE_OPTS, -Xmxmuch, -Xms96m",
+    "JAVA_TOOL_OPTIONS, -Xmx64m, -Xms65536k",
+    "JDK_JAVA_OPTIONS, -Xmx64m, -Xms65536k"
+  })
+  void theInitialHeapIsNeverAboveTheLargest(String variable, String flags, String expected)
+      throws Exception {
+    FakeJvm.Ended ended = start(variable, flags);
+    assertEquals(0, ended.code(), ended::toString);
+    assertTrue(ended.lines().contains(expected), ended::toString);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "KVSTORE_OPTS, '', -XX:+UseG1GC",
+    "KVSTORE_OPTS, -XX:MaxRAMPercentage=60, -XX:+UseG1GC",
+    "KVSTORE_OPTS, -Xmx256m, -XX:+UseG1GC",
+    "KVSTORE_OPTS, -Xmx128m -Xmx1g, -XX:+UseG1GC",
+    "KVSTORE_OPTS, -Xmx255m, -XX:+UseSerialGC",
+    "KVSTORE_OPTS, -XX:+UseSerialGC -Xmx2g, -XX:+UseSerialGC",
+    "JAVA_TOOL_OPTIONS, -XX:+UseZGC, -XX:+UseZGC",
+    "KVSTORE_GC, -XX:+UseParallelGC, -XX:+UseParallelGC",
+    "KVSTORE_GC, -XX:+UseG1GC, -XX:+UseG1GC"
+  })
+  void oneCollectorIsChosenAndG1GetsTheRegionsThatTheQuotaCounts(
+      String variable, String flags, String expected) throws Exception {
+    List<String> arguments = start(variable, flags).lines();
+    assertEquals(
+        List.of(expected),
+        arguments.stream().filter(flag -> flag.matches("-XX:\\+Use\\w+GC")).distinct().toList());
+    assertEquals(
+        expected.equals("-XX:+UseG1GC"),
+        arguments.contains("-XX:G1HeapRegionSize=" + (Footprint.REGION_BYTES >> 20) + "m"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', --performance.max-request-size=4194303, -XX:G1HeapRegionSize=8m",
+    "'', --performance.max-request-size=4194304, -XX:G1HeapRegionSize=32m",
+    "-Xmx1g, --performance.max-request-size 8388608, -XX:G1HeapRegionSize=32m",
+    "-Xmx512m, --performance.max-request-size=8388608, -XX:+UseSerialGC",
+    "'', --config large.yaml, -XX:G1HeapRegionSize=32m",
+    "'', --config=comment.yaml, -XX:G1HeapRegionSize=8m",
+    "'', --config=missing.yaml, -XX:G1HeapRegionSize=8m"
+  })
+  void aServerForValuesOfHalfARegionGetsLargerRegions(String heap, String flags, String expected)
+      throws Exception {
+    Files.writeString(folder.resolve("large.yaml"), "performance:\n  max_request_size: 8388608\n");
+    Files.writeString(folder.resolve("comment.yaml"), "#  max_request_size: 8388608\n");
+    String[] command = ("dist/bin/kvstore " + flags).split(" ");
+    FakeJvm.Ended ended = jvm.run(folder, Map.of("KVSTORE_OPTS", heap), command);
+    assertTrue(ended.lines().contains(expected), ended::toString);
+  }
+
+  @Test
+  void aHeapInWhichNoServerStartsIsRefused() throws Exception {
+    assertEquals(
+        new FakeJvm.Ended(
+            2,
+            List.of(
+                "kvstore: a heap of 16 MB is too small for the server; set a larger -Xmx in"
+                    + " KVSTORE_OPTS, such as -Xmx128m")),
+        start("KVSTORE_OPTS", "-Xmx16m"));
+  }
+}

@@ -1,0 +1,141 @@
+package io.raftkv.system.process;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.system.process.ServerClient.Reply;
+import io.raftkv.testkit.SmallDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server on a full disk refuses writes, still serves everything else, and loses nothing. */
+final class DiskFullIT {
+  private static final int VALUE_BYTES = 64 * 1024;
+  private static final String[] FLAGS = {"--wal.segment-size=1048576"};
+
+  @TempDir Path folder;
+  private SmallDisk disk;
+  private Path ballast;
+  private ServerProcess server;
+  private ServerClient client;
+  private final List<String> acknowledged = new ArrayList<>();
+  private final List<String> refused = new ArrayList<>();
+  private int number;
+
+  @BeforeEach
+  void fillHalf() throws Exception {
+    disk = SmallDisk.mount(folder.resolve("disk"), 16);
+    ballast = Files.write(disk.folder().resolve("ballast"), new byte[8 << 20]);
+    start();
+  }
+
+  @AfterEach
+  void unmount() throws Exception {
+    if (disk != null) { // null if the test was skipped
+      try (SmallDisk mounted = disk) {
+        server.killHard();
+        assertTrue(Files.exists(mounted.folder()));
+      } finally {
+        client.close();
+        server.close();
+      }
+    }
+  }
+
+  private void start() throws IOException {
+    server = ServerProcess.start(disk.folder().resolve("data"), FLAGS);
+    client = new ServerClient(server.awaitReady());
+  }
+
+  private static String value(String key) {
+    return (key + " ").repeat(VALUE_BYTES / (key.length() + 1));
+  }
+
+  private Reply put() throws IOException {
+    String key = "k" + number++;
+    Reply reply = client.put(key, value(key));
+    (reply.status() == 201 ? acknowledged : refused).add(key);
+    return reply;
+  }
+
+  private void fill() throws IOException {
+    int before = acknowledged.size();
+    Reply reply = put();
+    while (reply.status() == 201) {
+      assertTrue(acknowledged.size() - before < 1_000, "the disk never became full");
+      reply = put();
+    }
+    assertEquals("503 disk_full", reply.status() + " " + reply.code());
+  }
+
+  private void assertWritesRefusedFor(Duration time) throws IOException {
+    long end = System.nanoTime() + time.toNanos();
+    do {
+      assertEquals("disk_full", put().code());
+      Reply ready = client.get("/ready");
+      assertEquals("503 disk_full", ready.status() + " " + ready.code());
+      String key = acknowledged.get(number % acknowledged.size());
+      assertEquals(value(key), client.get("/keys/" + key).text());
+      assertEquals("disk_full", client.call("POST", "/admin/snapshot", "").code());
+      assertEquals("disk_full", client.get("/admin/backup").code());
+      assertEquals(200, client.get("/health").status());
+      server.runFor(Duration.ofMillis(100));
+    } while (System.nanoTime() < end || refused.size() <= 10); // a slow machine takes longer
+  }
+
+  private void awaitWrites() throws IOException {
+    long deadline = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+    while (client.get("/ready").status() != 200) {
+      assertTrue(
+          System.nanoTime() < deadline,
+          "the server did not notice the free space: " + server.out());
+      server.runFor(Duration.ofMillis(20));
+    }
+    assertEquals(201, put().status());
+  }
+
+  private void checkKeys() throws IOException {
+    for (String key : acknowledged) {
+      assertEquals(value(key), client.get("/keys/" + key).text());
+    }
+    for (String key : refused) {
+      assertEquals(404, client.get("/keys/" + key).status(), key);
+    }
+  }
+
+  @Test
+  void writesAreRefusedUntilTheDiskHasSpaceAndNothingIsLost() throws Exception {
+    fill();
+    assertTrue(acknowledged.size() > 20, "the disk was full from the start");
+    assertWritesRefusedFor(Duration.ofSeconds(3));
+    Files.delete(ballast);
+    awaitWrites();
+    assertEquals(200, client.call("POST", "/admin/snapshot", "").status());
+    checkKeys();
+
+    fill();
+    disk.resize(24);
+    awaitWrites();
+
+    fill();
+    server.killHard();
+    server.close();
+    start(); // the disk is still full
+    checkKeys();
+    fill();
+    disk.resize(40);
+    awaitWrites();
+    checkKeys();
+    assertTrue(refused.size() > 10, () -> "refused " + refused.size());
+    assertEquals(0, server.terminate());
+    assertEquals("", server.err());
+  }
+}

@@ -1,0 +1,78 @@
+package io.raftkv.system.raft;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.adapters.storage.cache.NoPointReadCache;
+import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.port.LogStart;
+import io.raftkv.application.port.Replication;
+import io.raftkv.application.service.CommitOptions;
+import io.raftkv.application.service.LeaseClock;
+import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.bootstrap.metrics.LeaseMeters;
+import io.raftkv.domain.state.Retention;
+import io.raftkv.domain.state.View;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** A group that serves, with a running clock of leases. */
+final class LeasedGroup implements AutoCloseable {
+  private final ScheduledExecutorService ticks =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> Thread.ofPlatform().name("test-ticks").daemon().unstarted(task));
+  private final Group group;
+
+  /** Creates the group, which serves after {@link #start}. */
+  LeasedGroup(Function<Supplier<View>, Replication> replication) {
+    GroupOptions options =
+        new GroupOptions(
+            new Retention(1_000, 1 << 20),
+            new CommitOptions(
+                true, 100, 1 << 20, Duration.ZERO, 1_000, 1 << 24, Duration.ofSeconds(30)),
+            1 << 26);
+    group =
+        new Group(
+            options,
+            replication,
+            new NoPointReadCache(),
+            InstantSource.system(),
+            ticks,
+            WatchObserver.NONE);
+  }
+
+  void start() throws IOException {
+    assertInstanceOf(LogStart.Ready.class, group.start());
+    group.store().open();
+    long period = LeaseClock.PERIOD.toMillis();
+    var _ =
+        ticks.scheduleAtFixedRate(group.leaseClock()::tick, period, period, TimeUnit.MILLISECONDS);
+  }
+
+  KeyValueStore store() {
+    return group.store();
+  }
+
+  /** Registers the metrics of the leases. */
+  void measure(MeterRegistry registry) {
+    LeaseMeters.bind(registry, group.stateMachine(), group.leaseClock());
+  }
+
+  Replication replication() {
+    return group.replication();
+  }
+
+  @Override
+  public void close() throws IOException {
+    ticks.shutdown();
+    group.replication().log().close();
+  }
+}

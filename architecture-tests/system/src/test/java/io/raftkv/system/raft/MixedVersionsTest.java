@@ -1,0 +1,136 @@
+package io.raftkv.system.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.raft.StartMode;
+import io.raftkv.application.api.Cluster;
+import io.raftkv.application.api.Cluster.ChangeReply;
+import io.raftkv.application.api.Cluster.Newcomer;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.AppendReply;
+import io.raftkv.application.port.BatchCodec;
+import io.raftkv.application.port.LogStart;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.Fence;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.ShardStep;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The nodes of a cluster are upgraded one by one to a later version, and one goes back. */
+@BesideOthers
+final class MixedVersionsTest {
+  private static final AppendReply HELD_BACK = new AppendReply.Refused(Refusal.UPGRADING);
+
+  @TempDir private Path folder;
+
+  private TestNodes nodes;
+
+  MixedVersionsTest() {
+    nodes = new TestNodes(Path.of(""), 1_000_000);
+  }
+
+  @BeforeEach
+  void begin() throws IOException {
+    nodes = new TestNodes(folder, 1_000_000).named("n1", "n2", "n3");
+    nodes.runs("n1", new CodecToCome());
+    nodes.runs("n2", new CodecToCome());
+    for (String name : List.of("n1", "n2", "n3")) {
+      assertInstanceOf(LogStart.Ready.class, nodes.start(name, nodes.together()).start());
+    }
+  }
+
+  @AfterEach
+  void end() throws IOException {
+    nodes.close();
+  }
+
+  private AppendReply append(String by, Command command) {
+    return nodes.get(by).node().append(new CommandBatch(1, List.of(command))).join();
+  }
+
+  private void write(String by) {
+    Command old =
+        new Command.Put(Key.of("k"), Value.of(by), Command.NO_DEADLINE, Precondition.NONE);
+    assertInstanceOf(AppendReply.Applied.class, append(by, old));
+  }
+
+  /** Sends a write that the present version does not know. */
+  private AppendReply writeNew(String by) {
+    return append(by, new Command.SetDeadline(Key.of("k"), Long.MAX_VALUE));
+  }
+
+  private void restart(String name, BatchCodec version) throws IOException {
+    nodes.stop(name);
+    nodes.runs(name, version);
+    assertInstanceOf(LogStart.Ready.class, nodes.start(name, nodes.together()).start());
+  }
+
+  @Test
+  void onlyNewCommandsWaitForTheLastUpgrade() throws IOException {
+    for (String leader : List.of("n3", "n1")) { // the old version leads, then the new one
+      nodes.leader();
+      assertEquals(
+          new ChangeReply.Done(leader), nodes.get("n2").node().cluster().transfer(leader).join());
+      write("n1");
+      write("n3");
+      assertEquals(HELD_BACK, writeNew("n1"), leader);
+      assertEquals(HELD_BACK, writeNew("n2"), leader);
+    }
+    assertEquals(
+        List.of("7.0.0", "7.0.0", "6.0.0"),
+        nodes.get("n1").node().cluster().members().join().stream()
+            .map(Cluster.Member::version)
+            .toList());
+    restart("n3", new CodecToCome());
+    TestNodes.await(
+        "all nodes know the new command", () -> writeNew("n2") instanceof AppendReply.Applied);
+    downgradedNodeStopsAndLosesNothing();
+    olderNodeCannotJoin();
+  }
+
+  private void downgradedNodeStopsAndLosesNothing() throws IOException {
+    assertInstanceOf(
+        AppendReply.Applied.class,
+        append("n1", new Command.ForShards(new ShardStep.RequireFences())));
+    restart("n3", new CodecToCome(BatchCodec.FENCES_FORMAT - 1));
+    TestNodes.await("n3 stops", () -> nodes.get("n3").node().obstacle() == Refusal.OUTDATED);
+    String trouble = String.valueOf(nodes.get("n3").node().participation().trouble());
+    assertTrue(
+        trouble.matches("entry [0-9]+ of the log was written by a newer RaftKV \\(format 7.*"),
+        trouble);
+    write("n1");
+    TestNodes.await("the leader knows the version", () -> HELD_BACK.equals(writeNew("n1")));
+    Command delete = new Command.Delete(Key.of("k"), Precondition.NONE);
+    Command fenced = new Command.Once(new RequestId("c", 1), delete, new Fence(1, null));
+    assertInstanceOf(AppendReply.Applied.class, append("n1", fenced), "no other form is left");
+    restart("n3", new CodecToCome());
+    write("n3");
+    TestNodes.await(
+        "n3 has all writes",
+        () -> nodes.get("n3").state().view().equals(nodes.get("n1").state().view()));
+    TestNodes.await(
+        "all nodes know the new command again",
+        () -> writeNew("n2") instanceof AppendReply.Applied);
+  }
+
+  private void olderNodeCannotJoin() throws IOException {
+    nodes.named("n4").start("n4", new StartMode.Join());
+    Newcomer older = new Newcomer("n4", nodes.address("n4"));
+    ChangeReply.Refused refused =
+        assertInstanceOf(
+            ChangeReply.Refused.class, nodes.get("n1").node().cluster().join(older).join());
+    assertTrue(refused.reason().contains("it runs version 6.0.0, which"), refused.reason());
+  }
+}

@@ -1,0 +1,231 @@
+package io.raftkv.system.raft;
+
+import io.raftkv.adapters.raft.NetworkOptions;
+import io.raftkv.adapters.raft.PeerNetwork;
+import io.raftkv.adapters.raft.RaftGroup;
+import io.raftkv.adapters.raft.RaftObserver;
+import io.raftkv.adapters.raft.RaftOptions;
+import io.raftkv.adapters.raft.StartMode;
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.codec.StorageBatchCodec;
+import io.raftkv.adapters.storage.member.MemberSnapshots;
+import io.raftkv.adapters.storage.wal.WalObserver;
+import io.raftkv.application.port.BatchCodec;
+import io.raftkv.application.port.LogStart;
+import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.Retention;
+import io.raftkv.domain.state.StateMachine;
+import io.raftkv.testkit.LoopbackPort;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/** Nodes by name, each with its own folders, port and state. */
+final class TestNodes implements AutoCloseable {
+  private static final Duration PATIENCE = Duration.ofSeconds(8);
+  private static final long PAUSE_NANOS = Duration.ofMillis(2).toNanos();
+  private static final long DEADLINE_NANOS = Duration.ofSeconds(30).toNanos();
+
+  /**
+   * The default time of all clocks. It is before the stamps of the tests' batches, so that these
+   * stamps stay unchanged.
+   */
+  private static final Instant LONG_AGO = Instant.EPOCH.plusSeconds(60);
+
+  private final Path folder;
+  private final long snapshotEvery;
+  private final Map<String, String> addresses = new LinkedHashMap<>();
+  private final Map<String, Running> running = new ConcurrentSkipListMap<>();
+  private final Map<String, BatchCodec> codecs = new HashMap<>();
+  private final Map<String, Instant> clocks = new ConcurrentHashMap<>();
+
+  private Duration heartbeatTimeout = Duration.ofMillis(600);
+
+  /** A running node and its state. */
+  record Running(RaftGroup node, PeerNetwork network, StateMachine state, LogStart start) {}
+
+  /** Creates a set of nodes whose data are below the folder. */
+  TestNodes(Path folder, long snapshotEvery) {
+    this.folder = folder;
+    this.snapshotEvery = snapshotEvery;
+  }
+
+  /** Gives each node a fixed address. */
+  TestNodes named(String... names) {
+    for (String name : names) {
+      addresses.put(name, "127.0.0.1:" + LoopbackPort.next());
+    }
+    return this;
+  }
+
+  /** Sets the time without heartbeats after which a follower stands for election. */
+  TestNodes heartbeatTimeout(Duration timeout) {
+    heartbeatTimeout = timeout;
+    return this;
+  }
+
+  String address(String name) {
+    String address = addresses.get(name);
+    if (address == null) {
+      throw new IllegalArgumentException(name);
+    }
+    return address;
+  }
+
+  /** Returns a start mode in which all nodes with an address create a cluster. */
+  StartMode together() {
+    return new StartMode.CreateTogether(addresses);
+  }
+
+  /** Returns the same mode, in which a node that has lost its data joins as a new member. */
+  StartMode togetherOrRejoin() {
+    return new StartMode.CreateTogether(addresses, true);
+  }
+
+  /** Makes the node run a version with this codec from its next start on. */
+  void runs(String name, BatchCodec codec) {
+    codecs.put(name, codec);
+  }
+
+  /** Stops the node's clock at this time. */
+  void at(String name, Instant time) {
+    clocks.put(name, time);
+  }
+
+  Path data(String name) {
+    return folder.resolve(name);
+  }
+
+  /** Returns a node's way to the others. The caller closes it. */
+  PeerNetwork network(String name) {
+    String address = address(name);
+    return new PeerNetwork(
+        new NetworkOptions(
+            name,
+            codec(name).newestFormat() + ".0.0",
+            address,
+            "127.0.0.1",
+            Integer.parseInt(address.substring(address.indexOf(':') + 1)),
+            null),
+        () -> null);
+  }
+
+  private BatchCodec codec(String name) {
+    return codecs.getOrDefault(name, new StorageBatchCodec());
+  }
+
+  /** Returns a group that is not started, with a data folder of its own. */
+  RaftGroup create(String name, String group, StartMode startMode, PeerNetwork network) {
+    Path data = data(name).resolve(group);
+    return new RaftGroup(
+        new RaftOptions(
+            group,
+            data.resolve("raft"),
+            MemberSnapshots.memberFile(data),
+            DataKeys.none(),
+            startMode,
+            heartbeatTimeout,
+            heartbeatTimeout.multipliedBy(3).dividedBy(2),
+            PATIENCE),
+        network,
+        new MemberSnapshots(data, DataKeys.none(), snapshotEvery, WalObserver.NONE),
+        codec(name),
+        RaftObserver.NONE,
+        () -> clocks.getOrDefault(name, LONG_AGO));
+  }
+
+  /** Starts the node with an unchanged state. */
+  Running start(String name, StartMode startMode) throws IOException {
+    return start(name, startMode, state -> state);
+  }
+
+  /** Starts the node with a wrapper around its state. */
+  Running start(String name, StartMode startMode, UnaryOperator<ReplicatedState> between)
+      throws IOException {
+    PeerNetwork network = network(name);
+    RaftGroup node = create(name, "", startMode, network);
+    StateMachine state = new StateMachine(new Retention(1_000, 1 << 20), ChangeListener.NONE);
+    LogStart start;
+    try {
+      start = node.start(between.apply(ReplicatedState.of(state)));
+    } catch (IOException e) {
+      node.close();
+      network.close();
+      throw e;
+    }
+    Running started = new Running(node, network, state, start);
+    running.put(name, started);
+    return started;
+  }
+
+  /** Returns the names of the running nodes. */
+  Set<String> names() {
+    return Set.copyOf(running.keySet());
+  }
+
+  Running get(String name) {
+    Running found = running.get(name);
+    if (found == null) {
+      throw new IllegalArgumentException(name);
+    }
+    return found;
+  }
+
+  /** Waits for a leader, and returns its name. */
+  String leader() {
+    String[] leader = {""};
+    await(
+        "a leader",
+        () -> {
+          for (Map.Entry<String, Running> each : running.entrySet()) {
+            if (each.getValue().node().cluster().leadership().isLeader()
+                && each.getValue().node().obstacle() == null) {
+              leader[0] = each.getKey();
+            }
+          }
+          return !leader[0].isEmpty();
+        });
+    return leader[0];
+  }
+
+  /** Returns the name of another running node. */
+  String other(String than) {
+    return running.keySet().stream().filter(name -> !name.equals(than)).findFirst().orElseThrow();
+  }
+
+  static void await(String what, BooleanSupplier holds) {
+    long began = System.nanoTime();
+    while (!holds.getAsBoolean()) {
+      if (System.nanoTime() - began > DEADLINE_NANOS) {
+        throw new AssertionError("timed out: " + what);
+      }
+      LockSupport.parkNanos(PAUSE_NANOS); // other threads need the processor
+    }
+  }
+
+  void stop(String name) throws IOException {
+    Running stopped = running.remove(name);
+    if (stopped != null) {
+      stopped.node().close();
+      stopped.network().close();
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (String name : running.keySet().toArray(String[]::new)) {
+      stop(name);
+    }
+  }
+}
