@@ -7,7 +7,7 @@ import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
-import io.raftkv.bootstrap.tls.TlsFault;
+import io.raftkv.bootstrap.tls.TlsException;
 import io.raftkv.bootstrap.tools.Tools;
 import java.io.Console;
 import java.io.PrintStream;
@@ -59,13 +59,13 @@ public final class Main {
   }
 
   private static void run(Configuration configuration) {
-    UnknownHosts.forgetSoon();
+    NegativeDnsTtl.forgetSoon();
     // In TLS 1.2 a client could repeat the server's costly part of the handshake at will, and
     // change its identity within a connection. JSSE has only this switch against it.
     System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
     LogSetup.apply(
         configuration.value(Settings.LOG_LEVEL), configuration.value(Settings.LOG_FORMAT));
-    LastResort lastResort = new LastResort(CANNOT_RUN, System.err);
+    UncaughtExceptionPolicy lastResort = new UncaughtExceptionPolicy(CANNOT_RUN, System.err);
     Thread.setDefaultUncaughtExceptionHandler(lastResort);
     Path data = configuration.value(Settings.DATA_DIR);
     lastResort.starting(data);
@@ -82,7 +82,7 @@ public final class Main {
     } catch (Throwable fault) { // else threads that already run would keep a dead server alive
       if (ending.compareAndSet(false, true)) {
         lastResort.cannotStart(
-            fault, data, fault instanceof TlsFault ? BAD_CONFIGURATION : CANNOT_RUN);
+            fault, data, fault instanceof TlsException ? BAD_CONFIGURATION : CANNOT_RUN);
       }
     }
   }

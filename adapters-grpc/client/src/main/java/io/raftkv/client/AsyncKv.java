@@ -191,7 +191,7 @@ public final class AsyncKv {
   private <T> CompletableFuture<T> put(
       PutRequest.Builder request,
       Function<Written, T> done,
-      Function<AttemptFault, @Nullable T> expected) {
+      Function<AttemptFailure, @Nullable T> expected) {
     CallSpec<PutRequest, PutResponse, T> spec =
         CallSpec.write(
             KVGrpc.getPutMethod(),
@@ -200,7 +200,7 @@ public final class AsyncKv {
     return RetriedCall.start(core, spec.expecting(expected), deadline);
   }
 
-  private static <T> @Nullable Conditional<T> notMet(AttemptFault fault) {
+  private static <T> @Nullable Conditional<T> notMet(AttemptFailure fault) {
     return fault.fromServer() && fault.code().equals("precondition_failed")
         ? new Conditional.NotMet<>(
             fault.detail("current_version"), fault.detail("current_revision"))
@@ -238,7 +238,7 @@ public final class AsyncKv {
   private <T> CompletableFuture<T> delete(
       DeleteRequest.Builder request,
       Function<Deleted, T> done,
-      Function<AttemptFault, @Nullable T> expected) {
+      Function<AttemptFailure, @Nullable T> expected) {
     CallSpec<DeleteRequest, DeleteResponse, T> spec =
         CallSpec.write(
             KVGrpc.getDeleteMethod(),

@@ -90,7 +90,7 @@ public final class AsyncLeases {
     return new LeaseState(id, timeToLive, timeToLive);
   }
 
-  private static boolean isServers(AttemptFault fault, String code) {
+  private static boolean isServers(AttemptFailure fault, String code) {
     return fault.fromServer() && fault.code().equals(code);
   }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Attempt<Q, R> extends ClientCall.Listener<R> {
   private final Endpoint endpoint;
   private final Consumer<R> answered;
-  private final Consumer<AttemptFault> failed;
+  private final Consumer<AttemptFailure> failed;
   private final ReentrantLock lock = new ReentrantLock(); // guards the call and its cancellation
   private @Nullable ClientCall<Q, R> call;
   private boolean cancelled;
@@ -27,7 +27,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
   private boolean answering; // used, like answer, only by the thread of the call's events
   private @Nullable R answer;
 
-  Attempt(Endpoint endpoint, Consumer<R> answered, Consumer<AttemptFault> failed) {
+  Attempt(Endpoint endpoint, Consumer<R> answered, Consumer<AttemptFailure> failed) {
     this.endpoint = endpoint;
     this.answered = answered;
     this.failed = failed;
@@ -122,7 +122,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
       answered.accept(message);
     } else {
       Status why = status.isOk() ? Status.INTERNAL.withDescription("no answer came") : status;
-      failed.accept(AttemptFault.of(endpoint.name(), why, trailers, sent, answering));
+      failed.accept(AttemptFailure.of(endpoint.name(), why, trailers, sent, answering));
     }
   }
 }

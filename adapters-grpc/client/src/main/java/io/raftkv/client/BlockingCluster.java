@@ -16,17 +16,17 @@ public final class BlockingCluster {
 
   /** Returns the status of a single node, the one that the client currently asks. */
   public NodeStatus status() {
-    return Awaited.of(async.status());
+    return Blocking.of(async.status());
   }
 
   /** Returns all members. The asked node requests the state of each member. */
   public List<Member> members() {
-    return Awaited.of(async.members());
+    return Blocking.of(async.members());
   }
 
   /** Returns the changes of leader that the asked node has seen, oldest first. */
   public List<Election> elections() {
-    return Awaited.of(async.elections());
+    return Blocking.of(async.elections());
   }
 
   /**
@@ -35,12 +35,12 @@ public final class BlockingCluster {
    * @param address the address where the other nodes reach the new one, {@code host:port}
    */
   public void addMember(String nodeId, String address) {
-    Awaited.of(async.addMember(nodeId, address));
+    Blocking.of(async.addMember(nodeId, address));
   }
 
   /** Removes a member, even if it is the leader. */
   public void removeMember(String nodeId) {
-    Awaited.of(async.removeMember(nodeId));
+    Blocking.of(async.removeMember(nodeId));
   }
 
   /**
@@ -49,7 +49,7 @@ public final class BlockingCluster {
    * @return the id of the new leader
    */
   public String transferLeadership() {
-    return Awaited.of(async.transferLeadership());
+    return Blocking.of(async.transferLeadership());
   }
 
   /**
@@ -58,7 +58,7 @@ public final class BlockingCluster {
    * @return the id of the new leader
    */
   public String transferLeadership(String nodeId) {
-    return Awaited.of(async.transferLeadership(nodeId));
+    return Blocking.of(async.transferLeadership(nodeId));
   }
 
   /**
@@ -67,6 +67,6 @@ public final class BlockingCluster {
    * @return the name of the snapshot on that node
    */
   public String takeSnapshot() {
-    return Awaited.of(async.takeSnapshot());
+    return Blocking.of(async.takeSnapshot());
   }
 }

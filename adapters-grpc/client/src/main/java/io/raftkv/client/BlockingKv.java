@@ -43,12 +43,12 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
 
   /** Reads a key. The result is empty if the key does not exist. */
   default Optional<Entry> get(String key) {
-    return Awaited.of(async().get(key));
+    return Blocking.of(async().get(key));
   }
 
   /** Reads a key. The result is empty if the key does not exist. */
   default Optional<Entry> get(ByteSequence key) {
-    return Awaited.of(async().get(key));
+    return Blocking.of(async().get(key));
   }
 
   /**
@@ -56,7 +56,7 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * does not exist in that state.
    */
   default Optional<Entry> get(ByteSequence key, ReadOptions options) {
-    return Awaited.of(async().get(key, options));
+    return Blocking.of(async().get(key, options));
   }
 
   /**
@@ -64,7 +64,7 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * revision.
    */
   default Page range(RangeQuery query) {
-    return Awaited.of(async().range(query));
+    return Blocking.of(async().range(query));
   }
 
   /**
@@ -86,12 +86,12 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
 
   /** Writes a key that never expires. */
   default Written put(String key, String value) {
-    return Awaited.of(async().put(key, value));
+    return Blocking.of(async().put(key, value));
   }
 
   /** Writes a key that never expires. */
   default Written put(ByteSequence key, ByteSequence value) {
-    return Awaited.of(async().put(key, value));
+    return Blocking.of(async().put(key, value));
   }
 
   /**
@@ -100,7 +100,7 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * @throws IllegalArgumentException if the time to live is not positive
    */
   default Written put(ByteSequence key, ByteSequence value, Duration timeToLive) {
-    return Awaited.of(async().put(key, value, timeToLive));
+    return Blocking.of(async().put(key, value, timeToLive));
   }
 
   /**
@@ -117,7 +117,7 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * if the lease is gone.
    */
   default Written put(ByteSequence key, ByteSequence value, long lease) {
-    return Awaited.of(async().put(key, value, lease));
+    return Blocking.of(async().put(key, value, lease));
   }
 
   /**
@@ -129,13 +129,13 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
 
   /** Writes a key that never expires, if the precondition holds. */
   default Conditional<Written> putIf(String key, String value, Precondition precondition) {
-    return Awaited.of(async().putIf(key, value, precondition));
+    return Blocking.of(async().putIf(key, value, precondition));
   }
 
   /** Writes a key that never expires, if the precondition holds. */
   default Conditional<Written> putIf(
       ByteSequence key, ByteSequence value, Precondition precondition) {
-    return Awaited.of(async().putIf(key, value, precondition));
+    return Blocking.of(async().putIf(key, value, precondition));
   }
 
   /**
@@ -145,7 +145,7 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    */
   default Conditional<Written> putIf(
       ByteSequence key, ByteSequence value, Duration timeToLive, Precondition precondition) {
-    return Awaited.of(async().putIf(key, value, timeToLive, precondition));
+    return Blocking.of(async().putIf(key, value, timeToLive, precondition));
   }
 
   /**
@@ -154,27 +154,27 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    */
   default Conditional<Written> putIf(
       ByteSequence key, ByteSequence value, long lease, Precondition precondition) {
-    return Awaited.of(async().putIf(key, value, lease, precondition));
+    return Blocking.of(async().putIf(key, value, lease, precondition));
   }
 
   /** Deletes a key. Succeeds even if the key does not exist. */
   default Deleted delete(String key) {
-    return Awaited.of(async().delete(key));
+    return Blocking.of(async().delete(key));
   }
 
   /** Deletes a key. Succeeds even if the key does not exist. */
   default Deleted delete(ByteSequence key) {
-    return Awaited.of(async().delete(key));
+    return Blocking.of(async().delete(key));
   }
 
   /** Deletes a key if the precondition holds. */
   default Conditional<Deleted> deleteIf(String key, Precondition precondition) {
-    return Awaited.of(async().deleteIf(key, precondition));
+    return Blocking.of(async().deleteIf(key, precondition));
   }
 
   /** Deletes a key if the precondition holds. */
   default Conditional<Deleted> deleteIf(ByteSequence key, Precondition precondition) {
-    return Awaited.of(async().deleteIf(key, precondition));
+    return Blocking.of(async().deleteIf(key, precondition));
   }
 
   /**
@@ -182,7 +182,7 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * prefix; see {@link #deleteAll}.
    */
   default DeletedRange deletePrefix(String prefix) {
-    return Awaited.of(async().deletePrefix(prefix));
+    return Blocking.of(async().deletePrefix(prefix));
   }
 
   /**
@@ -190,7 +190,7 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * prefix; see {@link #deleteAll}.
    */
   default DeletedRange deletePrefix(ByteSequence prefix) {
-    return Awaited.of(async().deletePrefix(prefix));
+    return Blocking.of(async().deletePrefix(prefix));
   }
 
   /**
@@ -199,12 +199,12 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * see {@link #deleteAll}.
    */
   default DeletedRange deleteRange(KeyRange range) {
-    return Awaited.of(async().deleteRange(range));
+    return Blocking.of(async().deleteRange(range));
   }
 
   /** Deletes every key of the store that the caller may see, as {@link #deleteRange} does. */
   default DeletedRange deleteAll() {
-    return Awaited.of(async().deleteAll());
+    return Blocking.of(async().deleteAll());
   }
 
   /**
@@ -214,12 +214,12 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * @throws IllegalArgumentException if the time to live is not positive
    */
   default OptionalLong setTimeToLive(String key, Duration timeToLive) {
-    return Awaited.of(async().setTimeToLive(key, timeToLive));
+    return Blocking.of(async().setTimeToLive(key, timeToLive));
   }
 
   /** Sets the time to live of a key, as {@link #setTimeToLive(String, Duration)} does. */
   default OptionalLong setTimeToLive(ByteSequence key, Duration timeToLive) {
-    return Awaited.of(async().setTimeToLive(key, timeToLive));
+    return Blocking.of(async().setTimeToLive(key, timeToLive));
   }
 
   /**
@@ -228,19 +228,19 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * @return the new revision of the store; empty if the key does not exist
    */
   default OptionalLong removeTimeToLive(String key) {
-    return Awaited.of(async().removeTimeToLive(key));
+    return Blocking.of(async().removeTimeToLive(key));
   }
 
   /** Removes the time to live of a key, as {@link #removeTimeToLive(String)} does. */
   default OptionalLong removeTimeToLive(ByteSequence key) {
-    return Awaited.of(async().removeTimeToLive(key));
+    return Blocking.of(async().removeTimeToLive(key));
   }
 
   /**
    * Runs a transaction: compares keys, then applies one of two lists of operations, in one step.
    */
   default TxnResult txn(Transaction transaction) {
-    return Awaited.of(async().txn(transaction));
+    return Blocking.of(async().txn(transaction));
   }
 
   /**
@@ -248,7 +248,7 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * two lists of steps, in one step.
    */
   default OrderedResult txn(OrderedTransaction transaction) {
-    return Awaited.of(async().txn(transaction));
+    return Blocking.of(async().txn(transaction));
   }
 
   /**
@@ -258,6 +258,6 @@ public sealed interface BlockingKv permits RaftKvClient, BlockingView {
    * @return the oldest revision that is readable; a later one if the store has dropped more already
    */
   default long compact(long revision) {
-    return Awaited.of(async().compact(revision));
+    return Blocking.of(async().compact(revision));
   }
 }

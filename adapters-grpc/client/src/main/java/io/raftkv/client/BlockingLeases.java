@@ -22,12 +22,12 @@ public final class BlockingLeases {
    * @throws IllegalArgumentException if the time to live is not positive
    */
   public Lease open(Duration timeToLive) {
-    return Awaited.of(async.open(timeToLive));
+    return Blocking.of(async.open(timeToLive));
   }
 
   /** Renews an existing lease until it is closed. The result is empty if the lease is gone. */
   public Optional<Lease> keepAlive(long id) {
-    return Awaited.of(async.keepAlive(id));
+    return Blocking.of(async.keepAlive(id));
   }
 
   /**
@@ -36,12 +36,12 @@ public final class BlockingLeases {
    * @throws IllegalArgumentException if the time to live is not positive
    */
   public LeaseState grant(Duration timeToLive) {
-    return Awaited.of(async.grant(timeToLive));
+    return Blocking.of(async.grant(timeToLive));
   }
 
   /** Gives a lease its full time to live again. The result is empty if the lease is gone. */
   public Optional<LeaseState> renew(long id) {
-    return Awaited.of(async.renew(id));
+    return Blocking.of(async.renew(id));
   }
 
   /**
@@ -49,17 +49,17 @@ public final class BlockingLeases {
    * gone already.
    */
   public Optional<DeletedRange> revoke(long id) {
-    return Awaited.of(async.revoke(id));
+    return Blocking.of(async.revoke(id));
   }
 
   /** Returns a lease with its first 10,000 keys. The result is empty if the lease is gone. */
   public Optional<LeaseDetails> show(long id) {
-    return Awaited.of(async.show(id));
+    return Blocking.of(async.show(id));
   }
 
   /** Returns the first page of all leases. */
   public LeasePage list() {
-    return Awaited.of(async.list());
+    return Blocking.of(async.list());
   }
 
   /**
@@ -68,6 +68,6 @@ public final class BlockingLeases {
    * @param next the position that the page before names
    */
   public LeasePage list(String next) {
-    return Awaited.of(async.list(next));
+    return Blocking.of(async.list(next));
   }
 }

@@ -22,7 +22,7 @@ record CallSpec<Q extends MessageLite, R, T extends @Nullable Object>(
     int weight,
     Function<RequestId, Q> request,
     Function<R, T> answer,
-    Function<AttemptFault, @Nullable T> expected) {
+    Function<AttemptFailure, @Nullable T> expected) {
 
   static <Q extends MessageLite, R, T extends @Nullable Object> CallSpec<Q, R, T> read(
       MethodDescriptor<Q, R> method, Q request, Function<R, T> answer) {
@@ -55,7 +55,7 @@ record CallSpec<Q extends MessageLite, R, T extends @Nullable Object>(
     return new CallSpec<>(method, kind, anonymous, requests, request, answer, expected);
   }
 
-  CallSpec<Q, R, T> expecting(Function<AttemptFault, @Nullable T> refusal) {
+  CallSpec<Q, R, T> expecting(Function<AttemptFailure, @Nullable T> refusal) {
     return new CallSpec<>(method, kind, anonymous, weight, request, answer, refusal);
   }
 }

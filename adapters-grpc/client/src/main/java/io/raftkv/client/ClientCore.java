@@ -34,7 +34,7 @@ final class ClientCore {
   ClientCore(ClientSettings settings) {
     this.settings = settings;
     this.threads = new ClientThreads("raftkv-" + settings.name(), settings.executor());
-    Credentials.Login given = settings.credentials().login();
+    CredentialSource.Login given = settings.credentials().login();
     this.login = given == null ? null : new LoginSession(this, given);
     this.clientId = settings.name() + "-" + UUID.randomUUID().toString().replace("-", "");
     try {
@@ -74,10 +74,10 @@ final class ClientCore {
    * credentials are unusable, or with the fault of the login.
    */
   CompletableFuture<Metadata> headers() {
-    Credentials credentials = settings.credentials();
+    CredentialSource credentials = settings.credentials();
     LoginSession session = login;
     if (session != null) {
-      return session.token().thenApply(token -> Credentials.token(token).headers());
+      return session.token().thenApply(token -> CredentialSource.token(token).headers());
     }
     return credentials.isSupplied()
         ? CompletableFuture.supplyAsync(credentials::headers, threads::execute)
@@ -98,7 +98,7 @@ final class ClientCore {
     if (session == null) {
       return false;
     }
-    session.dropToken(Credentials.tokenIn(headers));
+    session.dropToken(CredentialSource.tokenIn(headers));
     return true;
   }
 

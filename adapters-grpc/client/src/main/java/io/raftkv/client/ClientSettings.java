@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 record ClientSettings(
     List<String> endpoints,
-    Credentials credentials,
+    CredentialSource credentials,
     @Nullable TlsOptions tls,
     Duration deadline,
     RetryPolicy retry,

@@ -47,7 +47,7 @@ public final class LeaderElection {
    */
   public void proclaim(HeldLock leadership, String value) {
     var unused =
-        Awaited.of(
+        Blocking.of(
             RetriedCall.start(
                 core,
                 CallSpec.repeatable(
@@ -91,7 +91,7 @@ public final class LeaderElection {
   }
 
   private Optional<Contender> leader(long seen, Duration wait) {
-    return Awaited.of(
+    return Blocking.of(
         RetriedCall.start(
             core,
             CallSpec.read(

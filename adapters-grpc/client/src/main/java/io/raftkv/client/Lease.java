@@ -204,7 +204,7 @@ public final class Lease implements AutoCloseable {
     end();
     // The future is cancelled if the lease was closed.
     if (lost.complete(why) && !core.isClosed()) {
-      Observation.tell(core.settings().observer(), observer -> observer.leaseLost(why));
+      CallObservation.tell(core.settings().observer(), observer -> observer.leaseLost(why));
     }
   }
 
@@ -235,7 +235,7 @@ public final class Lease implements AutoCloseable {
   @Override
   public void close() {
     try {
-      Awaited.of(closeAsync());
+      Blocking.of(closeAsync());
     } catch (RaftKvException unanswered) {
       return; // the lease ends by itself
     }

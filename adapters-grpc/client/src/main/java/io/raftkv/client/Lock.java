@@ -79,7 +79,7 @@ public final class Lock {
 
   Optional<HeldLock> acquire(ByteSequence value, Duration patience) {
     long began = System.nanoTime();
-    Lease lease = Awaited.of(new AsyncLeases(core, deadline).open(timeToLive));
+    Lease lease = Blocking.of(new AsyncLeases(core, deadline).open(timeToLive));
     boolean held = false;
     try {
       while (true) {
@@ -118,7 +118,7 @@ public final class Lock {
             .setKeepPlace(true)
             .build();
     try {
-      return Awaited.of(
+      return Blocking.of(
           RetriedCall.start(
               core,
               CallSpec.repeatable(
@@ -144,7 +144,7 @@ public final class Lock {
    * lock.
    */
   public List<Contender> contenders() {
-    return Awaited.of(
+    return Blocking.of(
         RetriedCall.start(
             core,
             CallSpec.read(

@@ -40,7 +40,7 @@ final class LoginSession {
   private @Nullable Throwable refusal;
   private long refusedAt;
 
-  LoginSession(ClientCore core, Credentials.Login login) {
+  LoginSession(ClientCore core, CredentialSource.Login login) {
     this.core = core;
     this.request =
         LoginRequest.newBuilder().setUsername(login.user()).setPassword(login.password()).build();

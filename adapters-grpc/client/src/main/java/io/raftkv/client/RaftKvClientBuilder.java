@@ -30,7 +30,7 @@ public final class RaftKvClientBuilder {
       Pattern.compile("(?:[A-Za-z0-9._-]+|\\[[0-9A-Fa-f:.%]+]):([0-9]{1,5})");
 
   private final List<String> endpoints = new ArrayList<>();
-  private final List<Credentials> credentials = new ArrayList<>();
+  private final List<CredentialSource> credentials = new ArrayList<>();
   private final List<ClientInterceptor> interceptors = new ArrayList<>();
   private @Nullable ClientObserver observer;
   private @Nullable TlsOptions tls;
@@ -61,13 +61,13 @@ public final class RaftKvClientBuilder {
 
   /** Authenticates calls with an API key. */
   public RaftKvClientBuilder apiKey(String key) {
-    credentials.add(Credentials.apiKey(key));
+    credentials.add(CredentialSource.apiKey(key));
     return this;
   }
 
   /** Authenticates calls with a fixed token, which the client does not renew. */
   public RaftKvClientBuilder bearerToken(String token) {
-    credentials.add(Credentials.token(token));
+    credentials.add(CredentialSource.token(token));
     return this;
   }
 
@@ -79,7 +79,7 @@ public final class RaftKvClientBuilder {
    *     with {@code credentials_failed}
    */
   public RaftKvClientBuilder bearerToken(Supplier<String> supplier) {
-    credentials.add(Credentials.token(supplier));
+    credentials.add(CredentialSource.token(supplier));
     return this;
   }
 
@@ -90,7 +90,7 @@ public final class RaftKvClientBuilder {
    * before it tries again. Use TLS: without TLS, others on the network can read the password.
    */
   public RaftKvClientBuilder login(String user, String password) {
-    credentials.add(Credentials.login(user, password));
+    credentials.add(CredentialSource.login(user, password));
     return this;
   }
 
@@ -194,8 +194,8 @@ public final class RaftKvClientBuilder {
     }
     endpoints.forEach(RaftKvClientBuilder::checkEndpoint);
     check(credentials.size() <= 1, "credentials", "give one API key, one token or one login");
-    for (Credentials given : credentials) {
-      Credentials.Login login = given.login();
+    for (CredentialSource given : credentials) {
+      CredentialSource.Login login = given.login();
       if (login != null) {
         check(!login.user().isEmpty(), "credentials", "the user's name is empty");
         check(!login.password().isEmpty(), "credentials", "the password is empty");
@@ -220,7 +220,7 @@ public final class RaftKvClientBuilder {
     return new RaftKvClient(
         new ClientSettings(
             endpoints.stream().distinct().toList(),
-            credentials.isEmpty() ? Credentials.NONE : credentials.get(0),
+            credentials.isEmpty() ? CredentialSource.NONE : credentials.get(0),
             tls,
             deadline,
             retry,
@@ -255,7 +255,7 @@ public final class RaftKvClientBuilder {
         "a port is from 1 to " + PORT_MAX + ": " + endpoint);
   }
 
-  private static void checkSecret(Credentials given) {
+  private static void checkSecret(CredentialSource given) {
     try {
       given.headers();
     } catch (IllegalStateException unusable) {

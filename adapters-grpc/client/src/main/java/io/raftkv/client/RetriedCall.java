@@ -29,12 +29,12 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   private final long endsAt;
   private final Backoff backoff;
   private final Executor callerContext;
-  private final Observation observation;
+  private final CallObservation observation;
   private final WriteWindow.@Nullable Place place;
 
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
   private final Set<Endpoint> tried = new HashSet<>(); // since the last wait
-  private final FaultHistory faults = new FaultHistory();
+  private final FailureHistory faults = new FailureHistory();
   private @Nullable Q request;
   private @Nullable Attempt<Q, R> attempt;
   private @Nullable Future<?> timer;
@@ -53,7 +53,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     this.endsAt = System.nanoTime() + deadline.toNanos();
     this.backoff = new Backoff(core.settings().retry());
     this.callerContext = Interceptors.callerContext(core.settings());
-    this.observation = Observation.start(core.settings(), spec.method());
+    this.observation = CallObservation.start(core.settings(), spec.method());
     this.place =
         spec.kind() == CallKind.WRITE ? core.window().place(spec.weight(), this::admitted) : null;
   }
@@ -162,7 +162,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
                 cancelTimer();
                 send(begun, message, headers);
               } else {
-                abandon(RaftKvException.CREDENTIALS_FAILED, Credentials.failureText(fault));
+                abandon(RaftKvException.CREDENTIALS_FAILED, CredentialSource.failureText(fault));
               }
             });
   }
@@ -237,14 +237,14 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     }
   }
 
-  private void failed(Endpoint endpoint, AttemptFault fault) {
+  private void failed(Endpoint endpoint, AttemptFailure fault) {
     @Nullable T expected = spec.expected().apply(fault);
     if (expected != null) {
       succeed(expected);
       return;
     }
     Duration wait;
-    AttemptFault reason;
+    AttemptFailure reason;
     lock.lock();
     try {
       if (ended) {
@@ -278,7 +278,7 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
   }
 
   /** Returns the wait before the next attempt, or null if there is none. Requires the lock. */
-  private @Nullable Duration waitAfter(AttemptFault fault) {
+  private @Nullable Duration waitAfter(AttemptFailure fault) {
     if (fault.status() == Status.Code.UNAUTHENTICATED
         && !credentialsRejected
         && !spec.anonymous()) {
@@ -361,23 +361,23 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     fail(code, why, null);
   }
 
-  private void fail(AttemptFault fault) {
+  private void fail(AttemptFailure fault) {
     if (fault.status() == Status.Code.DEADLINE_EXCEEDED && System.nanoTime() - endsAt >= 0) {
       fail(RaftKvException.DEADLINE_EXCEEDED, "no answer came within " + text(deadline), fault);
     } else {
-      fail(fault.code(), FaultTexts.explanation(fault, spec.method()), fault);
+      fail(fault.code(), Exceptions.explanation(fault, spec.method()), fault);
     }
   }
 
-  private void fail(String code, String why, @Nullable AttemptFault last) {
+  private void fail(String code, String why, @Nullable AttemptFailure last) {
     if (!end()) {
       return;
     }
     RaftKvException failure;
     lock.lock();
     try {
-      FaultTexts.Report report = new FaultTexts.Report(attempts, faults.all(), requestId);
-      failure = FaultTexts.exception(code, why, spec.kind(), maybeDone, report, last);
+      Exceptions.Report report = new Exceptions.Report(attempts, faults.all(), requestId);
+      failure = Exceptions.exception(code, why, spec.kind(), maybeDone, report, last);
     } finally {
       lock.unlock();
     }

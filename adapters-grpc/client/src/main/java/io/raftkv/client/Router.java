@@ -157,7 +157,7 @@ final class Router {
   }
 
   /** Avoids a node for a while after a fault that another node may not have. */
-  void failed(Endpoint endpoint, AttemptFault fault) {
+  void failed(Endpoint endpoint, AttemptFailure fault) {
     for (DirectNode node : nodes.values()) {
       if (node.endpoint.equals(endpoint) && !fault.isClusterWide()) {
         node.shun();

@@ -62,6 +62,6 @@ final class WatchAttempt extends ClientCall.Listener<WatchResponse> {
         status.isOk()
             ? Status.UNAVAILABLE.withDescription("the server ended the watch and did not say why")
             : status;
-    session.streamEnded(this, AttemptFault.of(endpoint.name(), why, trailers, sent, answering));
+    session.streamEnded(this, AttemptFailure.of(endpoint.name(), why, trailers, sent, answering));
   }
 }

@@ -28,12 +28,12 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
   private final CompletableFuture<Long> opened = new CompletableFuture<>();
   private final CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
   private final Backoff backoff;
-  private final Observation observation;
+  private final CallObservation observation;
 
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
   private final WatchPosition position;
   private @Nullable WatchAttempt stream;
-  private @Nullable AttemptFault pendingFault; // of a stream that broke while the sink was busy
+  private @Nullable AttemptFailure pendingFault; // of a stream that broke while the sink was busy
   private @Nullable Future<?> watchdog;
   private long heardAt = System.nanoTime();
   private boolean sinkBusy;
@@ -48,7 +48,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     this.query = query;
     this.sink = sink;
     this.backoff = new Backoff(core.settings().retry());
-    this.observation = Observation.start(core.settings(), KVGrpc.getWatchMethod());
+    this.observation = CallObservation.start(core.settings(), KVGrpc.getWatchMethod());
     this.position = new WatchPosition(query);
   }
 
@@ -61,12 +61,12 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
       core.threads().execute(session::connect);
     } else {
       session.end(
-          FaultTexts.exception(
+          Exceptions.exception(
               RaftKvException.CLOSED,
               "the client was closed",
               CallKind.READ,
               false,
-              FaultTexts.Report.NONE,
+              Exceptions.Report.NONE,
               null));
     }
     return session;
@@ -94,7 +94,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
                   } else if (isTransient(fault)) {
                     connectAfter(nextPause());
                   } else {
-                    String why = Credentials.failureText(fault);
+                    String why = CredentialSource.failureText(fault);
                     end(clientFault(RaftKvException.CREDENTIALS_FAILED, why, null));
                   }
                 });
@@ -104,7 +104,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     var unused = core.threads().after(pause, this::connect);
   }
 
-  private void reconnect(AttemptFault fault, Duration pause) {
+  private void reconnect(AttemptFailure fault, Duration pause) {
     observation.retried(fault.code());
     connectAfter(pause);
   }
@@ -196,7 +196,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
 
   /** Continues when the sink has handled a signal. */
   private void signalHandled(WatchAttempt from) {
-    AttemptFault fault;
+    AttemptFailure fault;
     lock.lock();
     try {
       sinkBusy = false;
@@ -217,7 +217,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
   }
 
   /** Handles the end of a stream. */
-  void streamEnded(WatchAttempt from, AttemptFault fault) {
+  void streamEnded(WatchAttempt from, AttemptFailure fault) {
     lock.lock();
     try {
       if (ended || !from.equals(stream)) {
@@ -256,7 +256,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
               silent.cancel();
               streamEnded(
                   silent,
-                  AttemptFault.ofClient(
+                  AttemptFailure.ofClient(
                       silent.endpoint().name(),
                       RaftKvException.CONNECTION_LOST,
                       "the server was silent for too long",
@@ -264,7 +264,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
             });
   }
 
-  private void resume(WatchAttempt from, AttemptFault fault) {
+  private void resume(WatchAttempt from, AttemptFailure fault) {
     boolean compacted = fault.fromServer() && fault.code().equals("compacted");
     boolean retriable;
     boolean lossToReport;
@@ -298,7 +298,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
   }
 
   /** Returns whether the token was rejected and another token may help. Requires the lock. */
-  private boolean isRenewable(AttemptFault fault) {
+  private boolean isRenewable(AttemptFailure fault) {
     if (fault.status() != Status.Code.UNAUTHENTICATED) {
       return false;
     }
@@ -307,7 +307,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     return (core.dropToken(sentHeaders) && first) || streamOpened;
   }
 
-  private void reportLoss(AttemptFault fault, Duration pause) {
+  private void reportLoss(AttemptFailure fault, Duration pause) {
     long resume = position.next();
     deliver(
         new WatchSignal.Compacted(resume, fault.detail("oldest_revision")),
@@ -327,13 +327,13 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
         });
   }
 
-  private static RaftKvException serverFault(AttemptFault fault) {
-    return FaultTexts.exception(
+  private static RaftKvException serverFault(AttemptFailure fault) {
+    return Exceptions.exception(
         fault.code(),
-        FaultTexts.explanation(fault),
+        Exceptions.explanation(fault),
         CallKind.READ,
         false,
-        new FaultTexts.Report(1, List.of(fault), null),
+        new Exceptions.Report(1, List.of(fault), null),
         fault);
   }
 

@@ -15,7 +15,8 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Converts users, API keys, roles and scopes. Methods that read messages throw {@link CallFault}.
+ * Converts users, API keys, roles and scopes. Methods that read messages throw {@link
+ * CallException}.
  */
 final class AccessMessages {
   /** The role that only users can have. */
@@ -69,7 +70,7 @@ final class AccessMessages {
       case ROLE_WRITE -> Role.WRITE;
       case ROLE_ADMIN -> Role.ADMIN;
       case ROLE_NONE, ROLE_UNSPECIFIED, UNRECOGNIZED ->
-          throw CallFault.invalid("invalid_role", "role is one of read, write and admin");
+          throw CallException.invalid("invalid_role", "role is one of read, write and admin");
     };
   }
 
@@ -78,7 +79,7 @@ final class AccessMessages {
     Role role = hasNoRole ? Role.READ : role(request.getRole());
     Scope scope = scope(request.getScopesList(), request.getRoot(), maxKeyBytes);
     if (hasNoRole && !scope.isAll()) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_scope",
           "a user with the role none has no scopes and no root; give another role");
     }
@@ -106,7 +107,7 @@ final class AccessMessages {
       return scope(scopes, maxKeyBytes);
     }
     if (!scopes.isEmpty() || root.size() > maxKeyBytes) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_scope",
           "a user has either scopes or a root, which is a prefix of 1 to "
               + maxKeyBytes
@@ -118,7 +119,7 @@ final class AccessMessages {
   static Scope scope(List<ByteString> scopes, int maxKeyBytes) {
     for (ByteString prefix : scopes) {
       if (prefix.isEmpty() || prefix.size() > maxKeyBytes) {
-        throw CallFault.invalid(
+        throw CallException.invalid(
             "invalid_scope",
             "each of scopes is a prefix of keys, of 1 to " + maxKeyBytes + " bytes");
       }
@@ -137,6 +138,6 @@ final class AccessMessages {
         // answered below, like an unknown id
       }
     }
-    throw new CallFault(AccountProblems.of(otherwise));
+    throw new CallException(AccountProblems.of(otherwise));
   }
 }

@@ -73,24 +73,24 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   private <T> T enabled(T served) {
     if (!useCases.entrance().hasAccounts()) {
-      throw new CallFault(AccountProblems.disabled());
+      throw new CallException(AccountProblems.disabled());
     }
     return served;
   }
 
   /** Returns the user who calls. Somebody who needed no credentials has no account. */
   private static Caller.Known caller() {
-    if (CallGate.ADMISSION.get().caller() instanceof Caller.Known known) {
+    if (AuthInterceptor.ADMISSION.get().caller() instanceof Caller.Known known) {
       return known;
     }
-    throw new CallFault(AccountProblems.disabled());
+    throw new CallException(AccountProblems.disabled());
   }
 
   private static <T> T done(AccountReply<T> reply) {
     if (reply instanceof AccountReply.Done<T>(T value)) {
       return value;
     }
-    throw new CallFault(AccountProblems.of(reply));
+    throw new CallException(AccountProblems.of(reply));
   }
 
   private static UUID userId(String text) {
@@ -103,12 +103,13 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void login(LoginRequest request, StreamObserver<LoginResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
                 sessions()
-                    .login(CallGate.ORIGIN.get(), request.getUsername(), request.getPassword()),
+                    .login(
+                        AuthInterceptor.ORIGIN.get(), request.getUsername(), request.getPassword()),
                 reply -> {
                   Sessions.Session session = done(reply);
                   return LoginResponse.newBuilder()
@@ -122,7 +123,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
   @Override
   public void refreshToken(
       RefreshTokenRequest request, StreamObserver<RefreshTokenResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -139,7 +140,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void logout(LogoutRequest request, StreamObserver<LogoutResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -152,7 +153,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void getSelf(GetSelfRequest request, StreamObserver<GetSelfResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.send(
@@ -164,7 +165,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
   @Override
   public void changePassword(
       ChangePasswordRequest request, StreamObserver<ChangePasswordResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -178,7 +179,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void listUsers(ListUsersRequest request, StreamObserver<ListUsersResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respondOn(
@@ -202,7 +203,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void getUser(GetUserRequest request, StreamObserver<GetUserResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -215,7 +216,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void addUser(AddUserRequest request, StreamObserver<AddUserResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -228,7 +229,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void removeUser(RemoveUserRequest request, StreamObserver<RemoveUserResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -241,7 +242,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void setUserRole(SetUserRoleRequest request, StreamObserver<SetUserRoleResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -261,7 +262,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
   @Override
   public void setUserScopes(
       SetUserScopesRequest request, StreamObserver<SetUserScopesResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -280,7 +281,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
   @Override
   public void setUserDisabled(
       SetUserDisabledRequest request, StreamObserver<SetUserDisabledResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -294,7 +295,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
   @Override
   public void setUserPassword(
       SetUserPasswordRequest request, StreamObserver<SetUserPasswordResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -307,11 +308,11 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void listApiKeys(ListApiKeysRequest request, StreamObserver<ListApiKeysResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           Accounts accounts = accounts();
-          ApiKeyAge after = ApiKeyAge.parse(request.getPageToken());
+          ApiKeyCursor after = ApiKeyCursor.parse(request.getPageToken());
           answer.respondOn(
               scans,
               accounts.keys(caller()),
@@ -322,7 +323,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
                         keys,
                         after,
                         request.getPageSize(),
-                        ApiKeyAge::of,
+                        ApiKeyCursor::of,
                         key -> AccessMessages.apiKey(key, accounts.isGood(key)));
                 return ListApiKeysResponse.newBuilder()
                     .addAllApiKeys(page.items())
@@ -334,7 +335,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void getApiKey(GetApiKeyRequest request, StreamObserver<GetApiKeyResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           Accounts accounts = accounts();
@@ -351,7 +352,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
 
   @Override
   public void addApiKey(AddApiKeyRequest request, StreamObserver<AddApiKeyResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           Accounts accounts = accounts();
@@ -378,7 +379,7 @@ final class AccessService extends AccessGrpc.AccessImplBase {
   @Override
   public void removeApiKey(
       RemoveApiKeyRequest request, StreamObserver<RemoveApiKeyResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(

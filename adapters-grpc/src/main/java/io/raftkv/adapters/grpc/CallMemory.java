@@ -12,8 +12,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Reservation;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 import java.util.Objects;
@@ -32,7 +32,7 @@ public final class CallMemory implements ServerInterceptor {
   private static final Pattern READING =
       Pattern.compile("(Get|List).*|.*(Get|List)|Leader|LeaseLeases|LeaseTimeToLive");
 
-  private final AnswerBudget budget;
+  private final ResponseBudget budget;
   private final ServerSockets sockets;
   private final Function<Problem, StatusRuntimeException> errors;
 
@@ -42,7 +42,7 @@ public final class CallMemory implements ServerInterceptor {
    * @param errors translates the problem of a refused call
    */
   public CallMemory(
-      AnswerBudget budget,
+      ResponseBudget budget,
       ServerSockets sockets,
       Function<Problem, StatusRuntimeException> errors) {
     this.budget = budget;
@@ -98,7 +98,7 @@ public final class CallMemory implements ServerInterceptor {
     }
 
     private boolean reserve(long bytes) {
-      if (bytes > AnswerBudget.SMALL_BYTES
+      if (bytes > ResponseBudget.SMALL_BYTES
           && READING.matcher(String.valueOf(getMethodDescriptor().getBareMethodName())).matches()) {
         return reservation.tryReserve(bytes);
       }

@@ -4,7 +4,9 @@ import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.problem.ClusterProblems;
 
-/** Helpers for changes of the cluster, shared by both services. Methods throw {@link CallFault}. */
+/**
+ * Helpers for changes of the cluster, shared by both services. Methods throw {@link CallException}.
+ */
 final class ClusterCalls {
   /** The text for people who sent an invalid node id. */
   static final String INVALID_NODE_ID =
@@ -14,7 +16,7 @@ final class ClusterCalls {
 
   static String nodeId(String text) {
     if (!Cluster.isNodeId(text)) {
-      throw CallFault.invalid("invalid_request", INVALID_NODE_ID);
+      throw CallException.invalid("invalid_request", INVALID_NODE_ID);
     }
     return text;
   }
@@ -24,6 +26,6 @@ final class ClusterCalls {
     if (reply instanceof ChangeReply.Done(String nodeId)) {
       return nodeId;
     }
-    throw new CallFault(ClusterProblems.of(reply));
+    throw new CallException(ClusterProblems.of(reply));
   }
 }

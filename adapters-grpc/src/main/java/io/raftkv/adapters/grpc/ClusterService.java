@@ -2,7 +2,7 @@ package io.raftkv.adapters.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.raftkv.application.api.Cluster;
-import io.raftkv.application.api.Cluster.Newcomer;
+import io.raftkv.application.api.Cluster.JoinRequest;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeStatus;
@@ -47,8 +47,8 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
   @Override
   public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
-    Admission.Granted caller = CallGate.ADMISSION.get();
-    Answer.handle(
+    Admission.Granted caller = AuthInterceptor.ADMISSION.get();
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -113,12 +113,15 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void listMembers(ListMembersRequest request, StreamObserver<ListMembersResponse> client) {
     // Read here, because the reply comes on another thread, which has no context.
-    boolean showsHash = CallGate.ADMISSION.get().reachesAllKeys();
-    Answer.handle(
+    boolean showsHash = AuthInterceptor.ADMISSION.get().reachesAllKeys();
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
-                useCases.cluster().members().thenApply(CallGate.ADMISSION.get().figures()::of),
+                useCases
+                    .cluster()
+                    .members()
+                    .thenApply(AuthInterceptor.ADMISSION.get().figures()::of),
                 members ->
                     ListMembersResponse.newBuilder()
                         .addAllMembers(members.stream().map(one -> member(one, showsHash)).toList())
@@ -157,23 +160,23 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
               .setNewLeaderId(election.newLeaderId())
               .setTerm(election.term()));
     }
-    Answer.handle(client, answer -> answer.send(response.build()));
+    UnaryResponder.handle(client, answer -> answer.send(response.build()));
   }
 
   @Override
   public void addMember(AddMemberRequest request, StreamObserver<AddMemberResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           if (!PeerAddress.isValid(request.getAddress())) {
-            throw CallFault.invalid(
+            throw CallException.invalid(
                 "invalid_request",
                 "address is the host:port at which the other nodes reach this one, such as"
                     + " node2:7000");
           }
           String nodeId = ClusterCalls.nodeId(request.getNodeId());
           answer.respond(
-              useCases.cluster().join(new Newcomer(nodeId, request.getAddress())),
+              useCases.cluster().join(new JoinRequest(nodeId, request.getAddress())),
               reply -> {
                 var _ = ClusterCalls.done(reply);
                 return AddMemberResponse.getDefaultInstance();
@@ -184,7 +187,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void removeMember(
       RemoveMemberRequest request, StreamObserver<RemoveMemberResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -198,7 +201,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void transferLeadership(
       TransferLeadershipRequest request, StreamObserver<TransferLeadershipResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -214,7 +217,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void takeSnapshot(
       TakeSnapshotRequest request, StreamObserver<TakeSnapshotResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -223,9 +226,10 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
                     switch (reply) {
                       case SnapshotReply.Taken(var snapshot) ->
                           TakeSnapshotResponse.newBuilder().setName(snapshot.name()).build();
-                      case SnapshotReply.Refused(var why) -> throw new CallFault(Problems.of(why));
+                      case SnapshotReply.Refused(var why) ->
+                          throw new CallException(Problems.of(why));
                       case SnapshotReply.Failed(String reason) ->
-                          throw new CallFault(Problems.snapshotFailed(reason));
+                          throw new CallException(Problems.snapshotFailed(reason));
                     }));
   }
 }

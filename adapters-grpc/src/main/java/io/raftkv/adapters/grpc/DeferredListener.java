@@ -42,7 +42,7 @@ public final class DeferredListener<Q> extends ServerCall.Listener<Q> {
   }
 
   private void fail(Throwable fault) {
-    Status answer = Failures.statusOf(fault);
+    Status answer = InternalErrors.statusOf(fault);
     handQueuedTo(new ServerCall.Listener<>() {}); // so that no more events are queued
     try {
       call.close(answer, new Metadata());

@@ -36,7 +36,7 @@ final class ElectionService extends LeaderElectionGrpc.LeaderElectionImplBase {
 
   @Override
   public void proclaim(ProclaimRequest request, StreamObserver<ProclaimResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -70,14 +70,14 @@ final class ElectionService extends LeaderElectionGrpc.LeaderElectionImplBase {
 
   @Override
   public void observe(ObserveRequest request, StreamObserver<ObserveResponse> client) {
-    Answer.openStream(
+    UnaryResponder.openStream(
         client,
         () -> LeaderStream.open(messages.locks(), messages.name(request.getName()), client));
   }
 
   @Override
   public void resign(ResignRequest request, StreamObserver<ResignResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(

@@ -12,13 +12,13 @@ import io.raftkv.domain.key.Value;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Converts fields that several services have in common. Methods throw {@link CallFault}. */
+/** Converts fields that several services have in common. Methods throw {@link CallException}. */
 final class Fields {
   private Fields() {}
 
   static Key key(ByteString bytes, int maxBytes) {
     if (bytes.isEmpty()) {
-      throw CallFault.invalid("invalid_key", "a key has at least one byte");
+      throw CallException.invalid("invalid_key", "a key has at least one byte");
     }
     return Key.wrap(bound(bytes, "a key", maxBytes));
   }
@@ -26,7 +26,7 @@ final class Fields {
   /** Returns a bound of a range, which may be empty. */
   static byte[] bound(ByteString bytes, String name, int maxBytes) {
     if (bytes.size() > maxBytes || bytes.size() > Key.MAX_BYTES) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "key_too_large", name + " has at most " + maxBytes + " bytes, not " + bytes.size());
     }
     return bytes.toByteArray();
@@ -35,7 +35,7 @@ final class Fields {
   /** Refuses values that are together longer than a request's values may be, as HTTP does. */
   static void checkValues(long bytes, int maxBytes) {
     if (bytes > maxBytes) {
-      throw new CallFault(
+      throw new CallException(
           new Problem(
               Problem.Kind.TOO_LARGE,
               "request_too_large",
@@ -55,7 +55,7 @@ final class Fields {
   /** Returns a time to live, or null if the amount is 0. */
   static @Nullable Duration timeToLive(Duration amount) {
     if (amount.isNegative()) {
-      throw CallFault.invalid("invalid_ttl", "a time to live is positive, or 0 for none");
+      throw CallException.invalid("invalid_ttl", "a time to live is positive, or 0 for none");
     }
     return amount.isZero() ? null : amount;
   }
@@ -66,7 +66,7 @@ final class Fields {
       return null;
     }
     if (!RequestId.isClient(client) || sequence < 1) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_idempotency_key",
           "a request id is a client, of up to "
               + RequestId.CLIENT_CHARS_MAX
@@ -80,7 +80,7 @@ final class Fields {
     if (reply instanceof WriteReply.Applied(Outcome outcome) && kind.isInstance(outcome)) {
       return kind.cast(outcome);
     }
-    throw new CallFault(Problems.of(reply));
+    throw new CallException(Problems.of(reply));
   }
 
   static ByteString bytes(Key key) {

@@ -60,7 +60,7 @@ public final class GrpcEndpoint {
   private final ServerSockets sockets;
   private final UseCases useCases;
   private final HealthStatusManager health; // guarded by itself
-  private final LastingStreams streams;
+  private final LongLivedStreams streams;
   private final RoutingTable routes;
   private boolean draining; // guarded by health
 
@@ -69,7 +69,7 @@ public final class GrpcEndpoint {
       ServerSockets sockets,
       UseCases useCases,
       HealthStatusManager health,
-      LastingStreams streams,
+      LongLivedStreams streams,
       RoutingTable routes) {
     this.server = server;
     this.sockets = sockets;
@@ -89,13 +89,16 @@ public final class GrpcEndpoint {
       GrpcOptions options, UseCases useCases, GrpcObserver observer, Executor scans)
       throws IOException {
     HealthStatusManager health = new HealthStatusManager();
-    LastingStreams streams = new LastingStreams();
+    LongLivedStreams streams = new LongLivedStreams();
     RoutingTable routes = new RoutingTable(useCases.cluster(), useCases.shards());
     InetSocketAddress address = address(options);
     ServerSockets sockets = new ServerSockets("raftkv-grpc", options.maxConnections());
     RequestMemory requests =
         new RequestMemory(
-            useCases.requests(), RequestMemory.READ_TIMEOUT, MethodRules::isLasting, Answer::error);
+            useCases.requests(),
+            RequestMemory.READ_TIMEOUT,
+            MethodRules::isLasting,
+            UnaryResponder::error);
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address)
             .directExecutor() // no call blocks
@@ -107,16 +110,16 @@ public final class GrpcEndpoint {
             .keepAliveTimeout(KEEPALIVE_ANSWER.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveTime(PINGS_LEAST_APART.toMillis(), TimeUnit.MILLISECONDS)
             .permitKeepAliveWithoutCalls(true)
-            .intercept(new CallMemory(useCases.answers(), sockets, Answer::error))
+            .intercept(new CallMemory(useCases.answers(), sockets, UnaryResponder::error))
             .addStreamTracerFactory(requests)
             .intercept(requests)
             .intercept(routes)
             .intercept(streams)
-            .intercept(new CallGate(useCases.entrance()))
+            .intercept(new AuthInterceptor(useCases.entrance()))
             // The last interceptor is called first.
-            .intercept(new CallMeter(observer, useCases.slow(), MethodRules::isLasting));
+            .intercept(new MetricsInterceptor(observer, useCases.slow(), MethodRules::isLasting));
     for (BindableService service : services(options, useCases, scans, routes, health)) {
-      builder.addService(ReadableRequests.of(service));
+      builder.addService(MalformedRequestGuard.of(service));
     }
     secure(builder, options.tls());
     sockets.addTo(builder);
@@ -143,7 +146,7 @@ public final class GrpcEndpoint {
       RoutingTable routes,
       HealthStatusManager health) {
     return List.of(
-        new KvStoreService(useCases, scans, options),
+        new LegacyKvService(useCases, scans, options),
         new KvService(useCases, scans, options, routes),
         new LeaseService(),
         new LockService(new LockMessages(options.maxKeyBytes())),
@@ -158,11 +161,11 @@ public final class GrpcEndpoint {
   private static void secure(NettyServerBuilder builder, @Nullable GrpcTls tls) {
     if (tls != null && tls.allowsPlain()) {
       builder.protocolNegotiator(
-          new TlsDetection(
-              InternalProtocolNegotiators.serverTls(new RenewedSslContext(tls)),
+          new GrpcTlsDetection(
+              InternalProtocolNegotiators.serverTls(new ReloadingSslContext(tls)),
               InternalProtocolNegotiators.serverPlaintext()));
     } else if (tls != null) {
-      builder.sslContext(new RenewedSslContext(tls));
+      builder.sslContext(new ReloadingSslContext(tls));
     }
   }
 

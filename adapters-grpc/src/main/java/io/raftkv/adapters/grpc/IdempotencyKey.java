@@ -18,7 +18,7 @@ final class IdempotencyKey {
   /**
    * Returns the id of the current call, or null if the call has none.
    *
-   * @throws CallFault if the header is malformed
+   * @throws CallException if the header is malformed
    */
   static @Nullable RequestId ofCall() {
     String text = GIVEN.get();

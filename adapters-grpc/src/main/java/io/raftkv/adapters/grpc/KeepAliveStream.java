@@ -68,7 +68,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
   private CompletableFuture<KeepAliveResponse> answer(KeepAliveRequest request) {
     if (request.getIdsCount() > LEASES_MAX) {
       return CompletableFuture.failedFuture(
-          CallFault.invalid(
+          CallException.invalid(
               "invalid_request",
               "a request renews at most " + LEASES_MAX + " leases, not " + request.getIdsCount()));
     }
@@ -87,7 +87,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
         }
         yield renew(now.store().leases(), ids);
       }
-      case Admission.Refused(Problem why) -> CompletableFuture.failedFuture(new CallFault(why));
+      case Admission.Refused(Problem why) -> CompletableFuture.failedFuture(new CallException(why));
       case Admission.Later(var reply, var next) ->
           reply.thenCompose(settled -> renew(next.apply(settled), ids));
     };
@@ -109,7 +109,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
                   case LeaseReply.Failed<Leases.Held>(var why) when LeaseService.isGone(why) ->
                       response.addGone(ids.get(i));
                   case LeaseReply.Failed<Leases.Held>(var why) ->
-                      throw new CallFault(Problems.of(why));
+                      throw new CallException(Problems.of(why));
                 }
               }
               return response.build();
@@ -143,10 +143,10 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     Throwable cause =
         fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
     client.onError(
-        cause instanceof CallFault refused
+        cause instanceof CallException refused
             ? Statuses.of(refused.problem())
                 .asRuntimeException(Statuses.trailers(refused.problem()))
-            : Failures.statusOf(cause).asRuntimeException());
+            : InternalErrors.statusOf(cause).asRuntimeException());
   }
 
   private void completeIfAnswered() {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Conversion between messages of {@code raftkv.v1} and the store's types. Methods that read
- * messages throw {@link CallFault}.
+ * messages throw {@link CallException}.
  */
 record KvMessages(int maxKeyBytes, Deadlines deadlines) {
   private static final int LIMIT_DEFAULT = 100;
@@ -41,7 +41,7 @@ record KvMessages(int maxKeyBytes, Deadlines deadlines) {
         yield end.length == 0 ? from : from.to(Key.wrap(end), false);
       }
       case KEYS_NOT_SET ->
-          throw CallFault.invalid(
+          throw CallException.invalid(
               "invalid_request", "a range is a key, a prefix (empty for all keys) or an interval");
     };
   }
@@ -51,7 +51,8 @@ record KvMessages(int maxKeyBytes, Deadlines deadlines) {
       case CONSISTENCY_UNSPECIFIED, CONSISTENCY_LINEARIZABLE -> ReadConsistency.LINEARIZABLE;
       case CONSISTENCY_STALE -> ReadConsistency.STALE;
       case UNRECOGNIZED ->
-          throw CallFault.invalid("invalid_consistency", "this server knows no such consistency");
+          throw CallException.invalid(
+              "invalid_consistency", "this server knows no such consistency");
     };
   }
 
@@ -62,7 +63,7 @@ record KvMessages(int maxKeyBytes, Deadlines deadlines) {
   /** Returns the lease that a write names, which may be none. */
   static long lease(long id) {
     if (id < 0) {
-      throw CallFault.invalid("invalid_lease", "the id of a lease is positive, or 0 for none");
+      throw CallException.invalid("invalid_lease", "the id of a lease is positive, or 0 for none");
     }
     return id;
   }
@@ -70,7 +71,7 @@ record KvMessages(int maxKeyBytes, Deadlines deadlines) {
   /** Returns the largest number of keys that a read of a range returns. */
   static int limit(int requested) {
     if (requested < 0 || requested > LIMIT_MAX) {
-      throw CallFault.invalid("invalid_limit", "limit is at most " + LIMIT_MAX);
+      throw CallException.invalid("invalid_limit", "limit is at most " + LIMIT_MAX);
     }
     return requested == 0 ? LIMIT_DEFAULT : requested;
   }
@@ -97,7 +98,7 @@ record KvMessages(int maxKeyBytes, Deadlines deadlines) {
 
   private static long positive(long number, String name) {
     if (number < 1) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_request",
           name + " is positive; that a key must not exist is the precondition exists=false");
     }
@@ -106,7 +107,7 @@ record KvMessages(int maxKeyBytes, Deadlines deadlines) {
 
   static long revision(long number) {
     if (number < 0) {
-      throw CallFault.invalid("invalid_revision", "a revision has at most 63 bits");
+      throw CallException.invalid("invalid_revision", "a revision has at most 63 bits");
     }
     return number;
   }

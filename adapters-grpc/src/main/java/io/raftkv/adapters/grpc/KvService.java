@@ -1,7 +1,6 @@
 package io.raftkv.adapters.grpc;
 
 import io.grpc.stub.StreamObserver;
-import io.raftkv.application.api.AnswerSizes;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.PageQuery;
@@ -10,6 +9,7 @@ import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
+import io.raftkv.application.api.ResponseSizes;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.edge.UseCases;
@@ -71,12 +71,12 @@ final class KvService extends KVGrpc.KVImplBase {
   }
 
   private static KeyValueStore store() {
-    return CallGate.ADMISSION.get().store();
+    return AuthInterceptor.ADMISSION.get().store();
   }
 
   @Override
   public void get(GetRequest request, StreamObserver<GetResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           KeyValueStore store = store();
@@ -101,13 +101,13 @@ final class KvService extends KVGrpc.KVImplBase {
               .build();
       case ReadReply.NotFound(long revision) ->
           GetResponse.newBuilder().setRevision(revision).build();
-      case ReadFailure failure -> throw new CallFault(Problems.of(failure));
+      case ReadFailure failure -> throw new CallException(Problems.of(failure));
     };
   }
 
   @Override
   public void range(RangeRequest request, StreamObserver<RangeResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           KeyValueStore store = store();
@@ -148,7 +148,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void put(PutRequest request, StreamObserver<PutResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           KeyValueStore store = store();
@@ -173,7 +173,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void delete(DeleteRequest request, StreamObserver<DeleteResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -193,7 +193,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           KeyValueStore store = store();
@@ -205,14 +205,14 @@ final class KvService extends KVGrpc.KVImplBase {
                   .write(
                       request.getPrevious() ? Long.MAX_VALUE : 0,
                       () -> store.deleteRange(deletion, id),
-                      AnswerSizes::of),
+                      ResponseSizes::of),
               reply -> RangeDeletionMessages.response(reply, messages));
         });
   }
 
   @Override
   public void setTtl(SetTtlRequest request, StreamObserver<SetTtlResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -229,7 +229,7 @@ final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void txn(TxnRequest request, StreamObserver<TxnResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           KeyValueStore store = store();
@@ -242,14 +242,14 @@ final class KvService extends KVGrpc.KVImplBase {
                   .write(
                       transaction.readKeysAtMost(),
                       () -> store.txn(transaction, id),
-                      reply -> AnswerSizes.of(transaction, reply)),
+                      reply -> ResponseSizes.of(transaction, reply)),
               reply -> txnMessages.response(transaction, reply));
         });
   }
 
   @Override
   public void orderedTxn(OrderedTxnRequest request, StreamObserver<OrderedTxnResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           KeyValueStore store = store();
@@ -259,14 +259,14 @@ final class KvService extends KVGrpc.KVImplBase {
           answer.respondGranted(
               answer
                   .reservation()
-                  .run(transaction, () -> store.txn(transaction, id), AnswerSizes::of),
+                  .run(transaction, () -> store.txn(transaction, id), ResponseSizes::of),
               reply -> orderedMessages.response(transaction, reply));
         });
   }
 
   @Override
   public void compact(CompactRequest request, StreamObserver<CompactResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -279,12 +279,12 @@ final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void watch(WatchRequest request, StreamObserver<WatchResponse> client) {
-    Answer.openStream(
+    UnaryResponder.openStream(
         client,
         () -> {
           WatchQuery query = watchMessages.query(request);
           WatchStream.open(
-              CallGate.ADMISSION.get().watches(),
+              AuthInterceptor.ADMISSION.get().watches(),
               query,
               client,
               new WatchResponses(watchMessages, request, query));
@@ -293,8 +293,9 @@ final class KvService extends KVGrpc.KVImplBase {
 
   @Override
   public void getRoutes(GetRoutesRequest request, StreamObserver<GetRoutesResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
-        answer -> answer.send(routes.answer(CallGate.ADMISSION.get(), request.getKnownVersion())));
+        answer ->
+            answer.send(routes.answer(AuthInterceptor.ADMISSION.get(), request.getKnownVersion())));
   }
 }

@@ -66,7 +66,7 @@ final class LeaderStream {
         ended = true;
         if (reply == null) {
           Throwable why = fault == null ? new IllegalStateException("no reply") : fault;
-          client.onError(Failures.statusOf(why).asRuntimeException());
+          client.onError(InternalErrors.statusOf(why).asRuntimeException());
         } else {
           Problem problem = LockProblems.of(reply);
           client.onError(Statuses.of(problem).asRuntimeException(Statuses.trailers(problem)));

@@ -4,7 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.edge.VisibleFigures;
+import io.raftkv.application.edge.StatusFilter;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.protocol.v1.GetLeaseRequest;
@@ -31,13 +31,13 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
   private static final int PAGE_SIZE_MAX = 1_000;
 
   private static Leases leases() {
-    return CallGate.ADMISSION.get().store().leases();
+    return AuthInterceptor.ADMISSION.get().store().leases();
   }
 
   private static <T> T done(LeaseReply<T> reply) {
     return switch (reply) {
       case LeaseReply.Done<T>(T result) -> result;
-      case LeaseReply.Failed<T>(WriteReply why) -> throw new CallFault(Problems.of(why));
+      case LeaseReply.Failed<T>(WriteReply why) -> throw new CallException(Problems.of(why));
     };
   }
 
@@ -56,19 +56,19 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   private static long id(long id) {
     if (id <= 0) {
-      throw CallFault.invalid("invalid_lease", "the id of a lease is positive, not " + id);
+      throw CallException.invalid("invalid_lease", "the id of a lease is positive, not " + id);
     }
     return id;
   }
 
   @Override
   public void grant(GrantLeaseRequest request, StreamObserver<GrantLeaseResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           Duration timeToLive = Fields.timeToLive(Duration.ofMillis(request.getTtlMillis()));
           if (timeToLive == null) {
-            throw CallFault.invalid("invalid_ttl", "a lease needs a positive ttl_millis");
+            throw CallException.invalid("invalid_ttl", "a lease needs a positive ttl_millis");
           }
           answer.respond(
               leases().grant(timeToLive, KvMessages.lease(request.getId())),
@@ -78,12 +78,12 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public StreamObserver<KeepAliveRequest> keepAlive(StreamObserver<KeepAliveResponse> client) {
-    return KeepAliveStream.open(CallGate.ADMISSION.get(), client);
+    return KeepAliveStream.open(AuthInterceptor.ADMISSION.get(), client);
   }
 
   @Override
   public void renew(RenewLeaseRequest request, StreamObserver<RenewLeaseResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -93,8 +93,8 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void revoke(RevokeLeaseRequest request, StreamObserver<RevokeLeaseResponse> client) {
-    VisibleFigures figures = CallGate.ADMISSION.get().figures();
-    Answer.handle(
+    StatusFilter figures = AuthInterceptor.ADMISSION.get().figures();
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -110,17 +110,17 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void get(GetLeaseRequest request, StreamObserver<GetLeaseResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           int keys = request.getKeyLimit();
           if (keys < 0 || keys > KEYS_MAX) {
-            throw CallFault.invalid("invalid_limit", "key_limit is at most " + KEYS_MAX);
+            throw CallException.invalid("invalid_limit", "key_limit is at most " + KEYS_MAX);
           }
           answer.respond(
               leases().show(id(request.getId()), keys),
               reply -> {
-                Leases.Shown shown = done(reply);
+                Leases.LeaseDetails shown = done(reply);
                 GetLeaseResponse.Builder response =
                     GetLeaseResponse.newBuilder()
                         .setLease(status(shown.lease()))
@@ -133,7 +133,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
 
   @Override
   public void list(ListLeasesRequest request, StreamObserver<ListLeasesResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           int size = request.getPageSize();
@@ -147,7 +147,7 @@ final class LeaseService extends LeaseGrpc.LeaseImplBase {
     try {
       return token.isEmpty() ? 0 : Long.parseLong(token);
     } catch (NumberFormatException _) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_cursor", "page_token is not from an earlier page; begin without one");
     }
   }

@@ -44,13 +44,13 @@ final class LegacyWatches {
   }
 
   void open(WatchRequest request, StreamObserver<WatchEvent> client) {
-    Answer.openStream(
+    UnaryResponder.openStream(
         client,
         () -> {
           WatchQuery query = query(request);
           Set<String> operations = Set.copyOf(request.getOperationsList());
           WatchStream.open(
-              CallGate.ADMISSION.get().watches(),
+              AuthInterceptor.ADMISSION.get().watches(),
               query,
               (ServerCallStreamObserver<WatchEvent>) client,
               (signal, _, messages) -> events(signal, operations, messages));
@@ -59,10 +59,10 @@ final class LegacyWatches {
 
   private WatchQuery query(WatchRequest request) {
     if (request.getStartRevision() < 0) {
-      throw CallFault.invalid("invalid_revision", "start_revision is positive, or 0 for now");
+      throw CallException.invalid("invalid_revision", "start_revision is positive, or 0 for now");
     }
     if (request.getStartRevision() > 0 && request.getSendInitialValue()) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_request",
           "send_initial_value shows the keys as they are now: leave out start_revision");
     }
@@ -85,7 +85,7 @@ final class LegacyWatches {
               ? KeyChange.Kind.PUT
               : WatchOperations.kind(operation);
       if (kind == null) {
-        throw CallFault.invalid(
+        throw CallException.invalid(
             "invalid_request",
             "operations are "
                 + String.join(", ", WatchOperations.known(), SWAP, PUT_WITH_TTL)

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** The parts that the services of locks and elections share. */
 record LockMessages(int maxKeyBytes) {
   Locks locks() {
-    return CallGate.ADMISSION.get().locks();
+    return AuthInterceptor.ADMISSION.get().locks();
   }
 
   Key name(ByteString bytes) {
@@ -26,7 +26,7 @@ record LockMessages(int maxKeyBytes) {
 
   static long lease(long id) {
     if (id <= 0) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_lease", "the id of a lease is positive; raftkv.v1.Lease grants one");
     }
     return id;
@@ -38,7 +38,7 @@ record LockMessages(int maxKeyBytes) {
 
   private static Duration patience(long millis) {
     if (millis < 0) {
-      throw CallFault.invalid("invalid_wait", "wait_millis is not negative");
+      throw CallException.invalid("invalid_wait", "wait_millis is not negative");
     }
     return Duration.ofMillis(millis);
   }
@@ -84,7 +84,7 @@ record LockMessages(int maxKeyBytes) {
 
   /** Answers with the result of a request, which ends if the client cancels the call. */
   static <T, R> void respond(StreamObserver<R> client, Start<T> start, Function<T, R> response) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer -> {
           Locks.Pending<T> request = start.begin();
@@ -97,7 +97,7 @@ record LockMessages(int maxKeyBytes) {
     if (reply instanceof LockReply.Done<T>(T result)) {
       return result;
     }
-    throw new CallFault(LockProblems.of(reply));
+    throw new CallException(LockProblems.of(reply));
   }
 
   static Contender message(Locks.Contender contender) {

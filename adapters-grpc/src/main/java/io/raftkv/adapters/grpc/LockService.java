@@ -34,7 +34,7 @@ final class LockService extends LockGrpc.LockImplBase {
 
   @Override
   public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(
@@ -50,7 +50,7 @@ final class LockService extends LockGrpc.LockImplBase {
 
   @Override
   public void getQueue(GetQueueRequest request, StreamObserver<GetQueueResponse> client) {
-    Answer.handle(
+    UnaryResponder.handle(
         client,
         answer ->
             answer.respond(

@@ -6,12 +6,12 @@ import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.OrderedTxnReply.Chosen;
 import io.raftkv.application.api.OrderedTxnReply.Result;
 import io.raftkv.application.problem.Problems;
-import io.raftkv.domain.command.Branches;
-import io.raftkv.domain.command.Branches.Condition;
-import io.raftkv.domain.command.Branches.Write;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.command.TxnTree.Condition;
+import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.KeyEntry;
@@ -25,7 +25,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Converts ordered transactions of {@code raftkv.v1}. Reading messages throws {@link CallFault}.
+ * Converts ordered transactions of {@code raftkv.v1}. Reading messages throws {@link
+ * CallException}.
  */
 record OrderedTxnMessages(KvMessages messages) {
   /** Returns the size of all values in the request, those in comparisons included. */
@@ -86,17 +87,17 @@ record OrderedTxnMessages(KvMessages messages) {
       }
       case TXN -> new Operation.Nested(transaction(operation.getTxn()));
       case OPERATION_NOT_SET ->
-          throw CallFault.invalid(
+          throw CallException.invalid(
               "invalid_request", "an operation is a put, a delete, a range or a txn");
     };
   }
 
   private Write write(OrderedOperation.Put put) {
     if (put.getKeepValue() && !put.getValue().isEmpty()) {
-      throw CallFault.invalid("invalid_request", "a put with keep_value has no value");
+      throw CallException.invalid("invalid_request", "a put with keep_value has no value");
     }
     if (put.getKeepLifetime() && (put.getTtlMillis() != 0 || put.getLease() != 0)) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_request", "a put with keep_lifetime has no ttl_millis and no lease");
     }
     Key key = messages.key(put.getKey());
@@ -107,7 +108,7 @@ record OrderedTxnMessages(KvMessages messages) {
         ? new Write.Rewrite(
             key,
             put.getKeepValue() ? null : value,
-            put.getKeepLifetime() ? null : new Branches.Lifetime(deadline, lease))
+            put.getKeepLifetime() ? null : new TxnTree.Lifetime(deadline, lease))
         : new Write.Put(new Command.Put(key, value, deadline, Precondition.NONE, lease));
   }
 
@@ -118,9 +119,9 @@ record OrderedTxnMessages(KvMessages messages) {
               .setRevision(revision)
               .setResult(result(transaction, chosen))
               .build();
-      case OrderedTxnReply.Unread unread -> throw new CallFault(Problems.of(unread));
-      case OrderedTxnReply.Invalid invalid -> throw new CallFault(Problems.of(invalid));
-      case OrderedTxnReply.Failed(var why) -> throw new CallFault(Problems.of(why));
+      case OrderedTxnReply.Unread unread -> throw new CallException(Problems.of(unread));
+      case OrderedTxnReply.Invalid invalid -> throw new CallException(Problems.of(invalid));
+      case OrderedTxnReply.Failed(var why) -> throw new CallException(Problems.of(why));
     };
   }
 

@@ -22,7 +22,8 @@ final class RangeDeletionMessages {
   /**
    * Returns the deletion that the request describes.
    *
-   * @throws CallFault if the range is invalid, or has every key without the caller's confirmation
+   * @throws CallException if the range is invalid, or has every key without the caller's
+   *     confirmation
    */
   static RangeDeletion deletion(DeleteRangeRequest request, KvMessages messages) {
     checkConfirmed(request.getRange(), request.getAll());
@@ -45,11 +46,11 @@ final class RangeDeletionMessages {
   /**
    * Refuses to delete every key of the store without the caller's confirmation.
    *
-   * @throws CallFault if the range has no bounds
+   * @throws CallException if the range has no bounds
    */
   static void checkConfirmed(KeyRange range, boolean all) {
     if (!all && hasNoBounds(range)) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_request",
           "this range has every key of the store; set all to true to delete them all");
     }
@@ -58,7 +59,7 @@ final class RangeDeletionMessages {
   /**
    * Returns the response to a complete deletion.
    *
-   * @throws CallFault if the deletion ended early
+   * @throws CallException if the deletion ended early
    */
   static DeleteRangeResponse response(RangeDeletionReply reply, KvMessages messages) {
     return switch (reply) {
@@ -69,7 +70,8 @@ final class RangeDeletionMessages {
         yield response.build();
       }
       case RangeDeletionReply.Stopped(long keys, var why) ->
-          throw new CallFault(keys == 0 ? Problems.of(why) : partlyDone(keys, Problems.of(why)));
+          throw new CallException(
+              keys == 0 ? Problems.of(why) : partlyDone(keys, Problems.of(why)));
     };
   }
 

@@ -63,7 +63,7 @@ public final class ServerSockets {
 
   private ServerChannel listening() {
     ServerChannel channel = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    channel.pipeline().addLast(new ConnectionGate(limit, open));
+    channel.pipeline().addLast(new ConnectionLimiter(limit, open));
     return channel;
   }
 

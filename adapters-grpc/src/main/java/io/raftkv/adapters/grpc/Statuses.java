@@ -31,7 +31,7 @@ final class Statuses {
   }
 
   static Status of(Problem problem) {
-    return code(problem).withDescription(Remedies.text(problem));
+    return code(problem).withDescription(GrpcRemedies.text(problem));
   }
 
   private static Status code(Problem problem) {
@@ -57,7 +57,7 @@ final class Statuses {
         DETAILS,
         com.google.rpc.Status.newBuilder()
             .setCode(code(problem).getCode().value())
-            .setMessage(Remedies.text(problem))
+            .setMessage(GrpcRemedies.text(problem))
             .addDetails(
                 Any.pack(
                     ErrorInfo.newBuilder()

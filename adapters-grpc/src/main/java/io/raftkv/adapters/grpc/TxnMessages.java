@@ -19,7 +19,7 @@ import io.raftkv.protocol.v1.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Converts transactions of {@code raftkv.v1}. Reading messages throws {@link CallFault}. */
+/** Converts transactions of {@code raftkv.v1}. Reading messages throws {@link CallException}. */
 final class TxnMessages {
   /** The most comparisons and operations of a transaction, all three lists together. */
   private static final int PARTS_MAX = 1000;
@@ -50,7 +50,7 @@ final class TxnMessages {
   Transaction transaction(TxnRequest request) {
     int parts = request.getCompareCount() + request.getThenCount() + request.getOtherwiseCount();
     if (parts > PARTS_MAX) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "too_many_operations",
           "a transaction has at most " + PARTS_MAX + " comparisons and operations, not " + parts);
     }
@@ -76,8 +76,8 @@ final class TxnMessages {
         messages.key(comparison.getKey()), relation(comparison.getRelation()), operand);
   }
 
-  static CallFault withoutTarget() {
-    return CallFault.invalid(
+  static CallException withoutTarget() {
+    return CallException.invalid(
         "invalid_request",
         "a comparison names a version, a create_revision, a mod_revision, a value or a lease");
   }
@@ -89,7 +89,7 @@ final class TxnMessages {
       case RELATION_LESS -> Relation.LESS;
       case RELATION_GREATER -> Relation.GREATER;
       case UNRECOGNIZED ->
-          throw CallFault.invalid("invalid_request", "this server knows no such relation");
+          throw CallException.invalid("invalid_request", "this server knows no such relation");
     };
   }
 
@@ -115,7 +115,7 @@ final class TxnMessages {
                         messages.key(operation.getDelete().getKey()), Precondition.NONE));
             case GET -> new Operation.Read(messages.key(operation.getGet().getKey()));
             case OPERATION_NOT_SET ->
-                throw CallFault.invalid(
+                throw CallException.invalid(
                     "invalid_request", "an operation is a put, a delete or a get");
           });
     }
@@ -124,8 +124,8 @@ final class TxnMessages {
 
   TxnResponse response(Transaction transaction, TxnReply reply) {
     return switch (reply) {
-      case TxnReply.Unread unread -> throw new CallFault(Problems.of(unread));
-      case TxnReply.Failed(var why) -> throw new CallFault(Problems.of(why));
+      case TxnReply.Unread unread -> throw new CallException(Problems.of(unread));
+      case TxnReply.Failed(var why) -> throw new CallException(Problems.of(why));
       case TxnReply.Done(long revision, boolean succeeded, List<Result> results) -> {
         TxnResponse.Builder response =
             TxnResponse.newBuilder().setRevision(revision).setSucceeded(succeeded);

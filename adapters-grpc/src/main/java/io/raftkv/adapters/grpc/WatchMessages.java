@@ -18,7 +18,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/** Converts watches of {@code raftkv.v1}. Reading messages throws {@link CallFault}. */
+/** Converts watches of {@code raftkv.v1}. Reading messages throws {@link CallException}. */
 final class WatchMessages {
   /** The shortest interval of progress messages. More messages would cost more than they help. */
   private static final long PROGRESS_MILLIS_LEAST = 500;
@@ -35,7 +35,7 @@ final class WatchMessages {
   WatchQuery query(WatchRequest request) {
     long start = KvMessages.revision(request.getStartRevision());
     if (start > 0 && request.getInitial()) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_request", "initial shows the keys as they are now: leave out start_revision");
     }
     long progress = Integer.toUnsignedLong(request.getProgressIntervalMillis());
@@ -53,13 +53,13 @@ final class WatchMessages {
 
   private ResumeToken token(WatchRequest request) {
     if (request.getStartRevision() != 0 || request.getInitial()) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_request", "resume_token is the start: leave out start_revision and initial");
     }
     ResumeToken token =
         ResumeTokens.parse(request.getResumeToken(), messages.range(request.getRange()));
     if (token == null) {
-      throw CallFault.invalid(
+      throw CallException.invalid(
           "invalid_revision", "resume_token is not from a response to a watch of this range");
     }
     return token;
@@ -75,7 +75,7 @@ final class WatchMessages {
             case EVENT_TYPE_EXPIRE -> KeyChange.Kind.EXPIRE;
             case EVENT_TYPE_TTL -> KeyChange.Kind.TTL;
             case EVENT_TYPE_UNSPECIFIED, UNRECOGNIZED ->
-                throw CallFault.invalid(
+                throw CallException.invalid(
                     "invalid_request",
                     "types has an unknown event type; leave types empty for all");
           });

@@ -42,7 +42,7 @@ final class WatchResponses implements WatchStream.Translation<WatchResponse> {
     if (signal instanceof WatchSignal.Changed changed && !knowsShards) {
       if (changed.of().revision() <= lastRevision) {
         // The client would take the change for a repeated one, and drop it.
-        throw new CallFault(WatchProblems.revisionsGoBack());
+        throw new CallException(WatchProblems.revisionsGoBack());
       }
       lastRevision = changed.of().revision();
     }

@@ -30,8 +30,8 @@ final class WatchStream<R> implements Watcher {
   @FunctionalInterface
   interface Translation<R> {
     /**
-     * Sends the messages for a signal, or ends the watch by a {@link CallFault}. The token is null
-     * within one shard.
+     * Sends the messages for a signal, or ends the watch by a {@link CallException}. The token is
+     * null within one shard.
      */
     void send(WatchSignal signal, @Nullable ResumeToken after, Consumer<R> client);
 
@@ -96,7 +96,7 @@ final class WatchStream<R> implements Watcher {
     }
     try {
       messages.send(signal, after, client::onNext);
-    } catch (CallFault fault) {
+    } catch (CallException fault) {
       then(watch, Watch::cancel);
       fail(fault.problem());
     }

@@ -133,7 +133,7 @@ final class DeleteRangeTest {
 
   private static Problem problem(RangeDeletionReply reply) {
     KvMessages messages = new KvMessages(4096, new Deadlines(Instant::now));
-    return assertThrows(CallFault.class, () -> RangeDeletionMessages.response(reply, messages))
+    return assertThrows(CallException.class, () -> RangeDeletionMessages.response(reply, messages))
         .problem();
   }
 }

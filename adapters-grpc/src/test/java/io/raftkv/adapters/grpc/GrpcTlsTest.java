@@ -21,9 +21,9 @@ import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.PutRequest;
 import io.raftkv.protocol.v1.Role;
 import io.raftkv.testkit.access.AccessUseCases;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.Identity;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks TLS connections, client certificates, and the renewal of the server's certificate. */
 final class GrpcTlsTest {
-  private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
-  private static final TestAuthority OTHER = TestAuthority.named("another authority");
+  private static final TestCa AUTHORITY = TestCa.named("authority");
+  private static final TestCa OTHER = TestCa.named("another authority");
 
   private final List<ManagedChannel> channels = new ArrayList<>();
   private @Nullable ServedCalls served;
@@ -50,8 +50,8 @@ final class GrpcTlsTest {
     }
   }
 
-  private static SSLContext server(TestAuthority authority) {
-    return authority.context(authority.issue(CertificateWish.server()));
+  private static SSLContext server(TestCa authority) {
+    return authority.context(authority.issue(CertificateSpec.server()));
   }
 
   private ServedCalls serve(boolean locked, GrpcTls tls) throws IOException {
@@ -61,7 +61,7 @@ final class GrpcTlsTest {
   }
 
   /** Opens a new connection, for a client that trusts this authority. */
-  private ManagedChannel channel(ServedCalls calls, TestAuthority trusted, @Nullable Identity own)
+  private ManagedChannel channel(ServedCalls calls, TestCa trusted, @Nullable TestIdentity own)
       throws IOException {
     SslContextBuilder builder =
         GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
@@ -114,9 +114,9 @@ final class GrpcTlsTest {
     SSLContext own = server(AUTHORITY);
     ServedCalls calls = serve(false, new GrpcTls(() -> own, true));
     assertEquals("UNAVAILABLE", put(channel(calls, AUTHORITY, null), "k"));
-    Identity strange = OTHER.issue(CertificateWish.client("ann"));
+    TestIdentity strange = OTHER.issue(CertificateSpec.client("ann"));
     assertEquals("UNAVAILABLE", put(channel(calls, AUTHORITY, strange), "k"));
-    Identity known = AUTHORITY.issue(CertificateWish.client("ann"));
+    TestIdentity known = AUTHORITY.issue(CertificateSpec.client("ann"));
     assertEquals("OK", put(channel(calls, AUTHORITY, known), "k"));
   }
 
@@ -124,7 +124,7 @@ final class GrpcTlsTest {
   void certificateIdentifiesTheUserOfItsName() throws IOException {
     SSLContext own = server(AUTHORITY);
     ServedCalls calls = serve(true, new GrpcTls(() -> own, true));
-    Channel ann = channel(calls, AUTHORITY, AUTHORITY.issue(CertificateWish.client("ann")));
+    Channel ann = channel(calls, AUTHORITY, AUTHORITY.issue(CertificateSpec.client("ann")));
     assertEquals("UNAUTHENTICATED", put(ann, "a/k"), "before there is such a user");
     Channel admin =
         ClientInterceptors.intercept(
@@ -141,7 +141,7 @@ final class GrpcTlsTest {
                 .build());
     assertEquals("OK", put(ann, "a/k"));
     assertEquals("PERMISSION_DENIED", put(ann, "b/k"));
-    Channel ben = channel(calls, AUTHORITY, AUTHORITY.issue(CertificateWish.client("ben")));
+    Channel ben = channel(calls, AUTHORITY, AUTHORITY.issue(CertificateSpec.client("ben")));
     StatusRuntimeException unknown =
         assertThrows(
             StatusRuntimeException.class,

@@ -48,7 +48,7 @@ final class RequestMemoryTest {
   void aMessageThatStallsLosesItsMemoryAndItsHandlerIsCancelled() throws Exception {
     ByteBudget budget = new ByteBudget(1 << 20);
     RequestMemory memory =
-        new RequestMemory(budget, Duration.ofMillis(1), _ -> false, Answer::error);
+        new RequestMemory(budget, Duration.ofMillis(1), _ -> false, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
     ClosableCall call = new ClosableCall();
     AtomicBoolean isCancelled = new AtomicBoolean();
@@ -78,7 +78,7 @@ final class RequestMemoryTest {
   void aWholeMessageWithoutTheEndOfItsRequestLosesItsMemory(int wireBytes) throws Exception {
     ByteBudget budget = new ByteBudget(1 << 20);
     RequestMemory memory =
-        new RequestMemory(budget, Duration.ofMillis(100), _ -> false, Answer::error);
+        new RequestMemory(budget, Duration.ofMillis(100), _ -> false, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
     ClosableCall call = new ClosableCall();
     ServerCall.Listener<PutRequest> handler = new ServerCall.Listener<>() {};
@@ -101,7 +101,7 @@ final class RequestMemoryTest {
   void onlyAShortCallKeepsItsMemoryUntilItEnds(boolean isLasting) throws Exception {
     ByteBudget budget = new ByteBudget(1 << 20);
     RequestMemory memory =
-        new RequestMemory(budget, Duration.ofHours(1), _ -> isLasting, Answer::error);
+        new RequestMemory(budget, Duration.ofHours(1), _ -> isLasting, UnaryResponder::error);
     ServerStreamTracer tracer = memory.newServerStreamTracer("Put", new Metadata());
     ClosableCall call = new ClosableCall();
     ServerCall.Listener<PutRequest> handler = new ServerCall.Listener<>() {};

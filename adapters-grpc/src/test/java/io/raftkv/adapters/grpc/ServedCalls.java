@@ -7,24 +7,24 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.MetadataUtils;
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.NodeStatusProvider;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.StoreStatistics;
-import io.raftkv.application.edge.Entrance;
+import io.raftkv.application.edge.AdmissionControl;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.port.RateLimiter;
 import io.raftkv.application.service.LogSnapshots;
 import io.raftkv.domain.state.Retention;
-import io.raftkv.testkit.LiveStore;
 import io.raftkv.testkit.ScriptedCluster;
 import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.ScriptedShards;
+import io.raftkv.testkit.TestStore;
 import io.raftkv.testkit.access.AccessUseCases;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,15 +48,15 @@ final class ServedCalls implements AutoCloseable {
   final ScriptedCluster cluster = new ScriptedCluster();
   final Queue<String> observed = new ConcurrentLinkedQueue<>();
   final ScriptedShards shards = new ScriptedShards();
-  final AnswerBudget answers =
-      new AnswerBudget(
+  final ResponseBudget answers =
+      new ResponseBudget(
           16 << 20,
           16 << 20,
           Duration.ofMillis(200),
           System::nanoTime,
           CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS));
   final ByteBudget requests = new ByteBudget(16 << 20);
-  final LiveStore live;
+  final TestStore live;
   final ScriptedLog log;
   final GrpcEndpoint endpoint;
   final ManagedChannel channel;
@@ -72,7 +72,7 @@ final class ServedCalls implements AutoCloseable {
     InstantSource clock = () -> Instant.ofEpochMilli(millis.get());
     AtomicReference<ScriptedLog> made = new AtomicReference<>();
     live =
-        new LiveStore(
+        new TestStore(
             state -> {
               ScriptedLog scripted = new ScriptedLog(state);
               made.set(scripted);
@@ -89,7 +89,7 @@ final class ServedCalls implements AutoCloseable {
         GrpcEndpoint.start(
             new GrpcOptions("127.0.0.1", 0, REQUEST_BYTES_MAX, 4096, CONNECTIONS_MAX, tls),
             new UseCases(
-                new Entrance(access.access(), limiter),
+                new AdmissionControl(access.access(), limiter),
                 access.sessions(),
                 access.accounts(),
                 access.roles(),
@@ -107,7 +107,7 @@ final class ServedCalls implements AutoCloseable {
     channel = NettyChannelBuilder.forAddress(endpoint.address()).usePlaintext().build();
   }
 
-  private final class Node implements NodeInspection {
+  private final class Node implements NodeStatusProvider {
     @Override
     public NodeStatus status() {
       return status;

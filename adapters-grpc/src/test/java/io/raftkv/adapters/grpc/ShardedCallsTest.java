@@ -46,7 +46,8 @@ import org.junit.jupiter.api.Test;
 final class ShardedCallsTest {
   private static final ResumeToken TOKEN =
       new ResumeToken(
-          List.of(new ResumeToken.Mark(0, 9, 0), new ResumeToken.Mark(1, 4, 0)), List.of());
+          List.of(new ResumeToken.ShardPosition(0, 9, 0), new ResumeToken.ShardPosition(1, 4, 0)),
+          List.of());
 
   private final ServedCalls served = new ServedCalls(true, RateLimiter.NONE, null);
 
@@ -207,7 +208,7 @@ final class ShardedCallsTest {
   void revisionsGoBackOnlyForClientsThatKnowShards() {
     WatchRequest.Builder request = allKeys().setInitial(true);
     assertEquals(
-        "compacted", assertThrows(CallFault.class, () -> tokens(request)).problem().code());
+        "compacted", assertThrows(CallException.class, () -> tokens(request)).problem().code());
     String text = ResumeTokens.text(TOKEN, KeyRange.ALL);
     assertEquals(List.of("", text, text, text), tokens(request.setAcrossShards(true)));
   }

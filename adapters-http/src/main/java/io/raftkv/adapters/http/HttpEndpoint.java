@@ -5,7 +5,7 @@ import io.raftkv.adapters.http.edge.SecurityHeaders;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.routes.AllRoutes;
 import io.raftkv.adapters.http.socket.HttpListener;
-import io.raftkv.adapters.http.socket.UnparsedRequests;
+import io.raftkv.adapters.http.socket.ParseErrorHandler;
 import io.raftkv.application.edge.ConnectionLimit;
 import io.raftkv.application.edge.RequestIds;
 import io.raftkv.application.edge.UseCases;
@@ -50,7 +50,7 @@ public final class HttpEndpoint {
             options,
             dispatcher,
             dispatcher::handleBeyondLimit,
-            new UnparsedRequests(ids, log::unparsed, headers.lines())),
+            new ParseErrorHandler(ids, log::unparsed, headers.lines())),
         dispatcher);
   }
 

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http;
 
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.message.RequestBody;
@@ -32,7 +32,7 @@ final class RequestLog {
   }
 
   /** Reports a call that has ended. */
-  void ended(Call call) {
+  void ended(HttpCall call) {
     HttpServerExchange exchange = call.exchange();
     String given = exchange.getRequestMethod().toString();
     String method = Routes.isKnown(given) ? given : OTHER;

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.http;
 
-import io.raftkv.adapters.http.call.Call;
 import io.raftkv.adapters.http.call.Dispatcher;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.call.Rule;
@@ -9,9 +9,8 @@ import io.raftkv.adapters.http.edge.SecurityHeaders;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.socket.HttpListener;
-import io.raftkv.adapters.http.socket.UnparsedRequests;
+import io.raftkv.adapters.http.socket.ParseErrorHandler;
 import io.raftkv.application.api.AccessControl;
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.AuthReply;
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Caller;
@@ -19,8 +18,9 @@ import io.raftkv.application.api.Credentials;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.Origin;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.Watches;
-import io.raftkv.application.edge.Entrance;
+import io.raftkv.application.edge.AdmissionControl;
 import io.raftkv.application.edge.RequestIds;
 import io.raftkv.application.port.RateLimiter;
 import io.raftkv.domain.access.Action;
@@ -34,7 +34,7 @@ import java.util.function.Consumer;
 public final class HttpProbe implements AutoCloseable {
   private final HttpListener listener;
 
-  public HttpProbe(Consumer<Call> shown) throws IOException {
+  public HttpProbe(Consumer<HttpCall> shown) throws IOException {
     HttpOptions options =
         new HttpOptions(
             "127.0.0.1",
@@ -66,8 +66,8 @@ public final class HttpProbe implements AutoCloseable {
     Dispatcher dispatcher =
         new Dispatcher(
             new Routes().add(route),
-            new Entrance(new UnusedAccess(), RateLimiter.NONE),
-            new AnswerBudget(1 << 20, 1 << 20),
+            new AdmissionControl(new UnusedAccess(), RateLimiter.NONE),
+            new ResponseBudget(1 << 20, 1 << 20),
             new ByteBudget(4096),
             options,
             ids,
@@ -78,7 +78,7 @@ public final class HttpProbe implements AutoCloseable {
             options,
             dispatcher,
             dispatcher::handleBeyondLimit,
-            new UnparsedRequests(ids, (status, bytes, id, peer) -> {}, headers.lines()));
+            new ParseErrorHandler(ids, (status, bytes, id, peer) -> {}, headers.lines()));
   }
 
   public RawHttp connect() throws IOException {

@@ -259,7 +259,7 @@ final class ProtocolTest extends HttpTestCase {
             null,
             null,
             new NodeStatus.NotReady("disk_full", "make room"),
-            new NodeStatus.Ailment("log_failed", "restart it"));
+            new NodeStatus.FatalCondition("log_failed", "restart it"));
     assertError(503, "log_failed", get("/health"));
     assertEquals(
         "{\"error\":\"restart"

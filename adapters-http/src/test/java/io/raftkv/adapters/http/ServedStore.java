@@ -6,32 +6,32 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.adapters.http.routes.AllRoutes;
 import io.raftkv.application.api.Alarm;
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.NodeStatusProvider;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.StoreStatistics;
-import io.raftkv.application.edge.Entrance;
+import io.raftkv.application.edge.AdmissionControl;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.port.RateLimiter;
-import io.raftkv.application.service.Expiry;
 import io.raftkv.application.service.LogSnapshots;
 import io.raftkv.application.service.ReplicatedStore;
+import io.raftkv.application.service.TtlSweeper;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.state.Retention;
-import io.raftkv.testkit.LiveStore;
 import io.raftkv.testkit.ScriptedCluster;
 import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.ScriptedShards;
+import io.raftkv.testkit.TestStore;
 import io.raftkv.testkit.access.AccessUseCases;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,8 +59,8 @@ public final class ServedStore implements AutoCloseable {
   private static final boolean OVER_TLS = Boolean.getBoolean("raftkv.http.tls");
 
   private static final class Certificates {
-    static final TestAuthority AUTHORITY = TestAuthority.named("authority");
-    static final SSLContext SERVER = AUTHORITY.context(AUTHORITY.issue(CertificateWish.server()));
+    static final TestCa AUTHORITY = TestCa.named("authority");
+    static final SSLContext SERVER = AUTHORITY.context(AUTHORITY.issue(CertificateSpec.server()));
     static final SSLContext CLIENT = AUTHORITY.context(null);
   }
 
@@ -69,8 +69,8 @@ public final class ServedStore implements AutoCloseable {
   public final ScriptedCluster cluster = new ScriptedCluster();
   public final ScriptedShards shards = new ScriptedShards();
   public final ScriptedBackups backups = new ScriptedBackups();
-  public final AnswerBudget answers =
-      new AnswerBudget(
+  public final ResponseBudget answers =
+      new ResponseBudget(
           8 << 20,
           8 << 20,
           Duration.ofMillis(200),
@@ -79,9 +79,9 @@ public final class ServedStore implements AutoCloseable {
   public final HttpOptions options;
   public final HttpEndpoint endpoint;
   public final Queue<String> observed = new ConcurrentLinkedQueue<>();
-  public final Expiry expiry;
+  public final TtlSweeper expiry;
   public final AccessUseCases useCases;
-  private final LiveStore live;
+  private final TestStore live;
   private final UseCases served;
   public volatile String metrics = "# EOF\n";
   public volatile @Nullable NodeCondition condition;
@@ -164,7 +164,7 @@ public final class ServedStore implements AutoCloseable {
     InstantSource clock = () -> Instant.ofEpochMilli(millis.get());
     AtomicReference<ScriptedLog> made = new AtomicReference<>();
     live =
-        new LiveStore(
+        new TestStore(
             state -> {
               ScriptedLog scripted = new ScriptedLog(state);
               made.set(scripted);
@@ -175,7 +175,7 @@ public final class ServedStore implements AutoCloseable {
     log = Objects.requireNonNull(made.get());
     ReplicatedStore store = live.store();
     useCases = live.access(setup.locked);
-    expiry = new Expiry(live.machine(), live.groupCommit(), clock, () -> true);
+    expiry = new TtlSweeper(live.machine(), live.groupCommit(), clock, () -> true);
     options =
         new HttpOptions(
             "127.0.0.1",
@@ -194,7 +194,7 @@ public final class ServedStore implements AutoCloseable {
             setup.etcdBytesMax);
     served =
         new UseCases(
-            new Entrance(useCases.access(), setup.limiter),
+            new AdmissionControl(useCases.access(), setup.limiter),
             useCases.sessions(),
             useCases.accounts(),
             useCases.roles(),
@@ -219,8 +219,8 @@ public final class ServedStore implements AutoCloseable {
   /** Adds a shard to the table, by which callers are judged. */
   public void addShard(String prefix) {
     KeyRange range = KeyRange.prefix(Key.of(prefix).toByteArray());
-    ShardStep step = new ShardStep.Add(range, Map.of("n1", "host:7000"));
-    var _ = live.groupCommit().submit(new Command.ForShards(step)).join();
+    ShardCommand step = new ShardCommand.Add(range, Map.of("n1", "host:7000"));
+    var _ = live.groupCommit().submit(new Command.ShardOp(step)).join();
   }
 
   /**
@@ -249,7 +249,7 @@ public final class ServedStore implements AutoCloseable {
           List.of(new Alarm("store_full", "delete keys", 1_700_000_001_000L)),
           List.of("12ab"));
 
-  private final class Node implements NodeInspection {
+  private final class Node implements NodeStatusProvider {
     private final ReplicatedStore store;
 
     Node(ReplicatedStore store) {

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.raft;
 
-import io.raftkv.adapters.raft.member.Identity;
+import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.peer.PeerMessage;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
@@ -83,7 +83,7 @@ final class LeaderConfirmation {
 
   /** Returns voters that are asked over the network, each with the deadline. */
   static Voters overNetwork(
-      Identity identity,
+      LocalIdentity identity,
       CurrentReplica current,
       PeerCalls peers,
       RaftThreads threads,
@@ -105,7 +105,7 @@ final class LeaderConfirmation {
         return clusterId == null
             ? CompletableFuture.completedFuture(-1L)
             : peers
-                .call(address, new PeerMessage.AskTerm(clusterId), deadline)
+                .call(address, new PeerMessage.TermRequest(clusterId), deadline)
                 .handle(
                     (answer, fault) -> answer instanceof PeerMessage.Term(long term) ? term : -1L);
       }

@@ -1,11 +1,11 @@
 package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.link.PeerThreads;
-import io.raftkv.adapters.raft.member.Identity;
+import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Release;
-import io.raftkv.adapters.raft.peer.ClientAddresses;
+import io.raftkv.adapters.raft.peer.AdvertisedAddresses;
 import io.raftkv.adapters.raft.peer.PeerCalls;
-import io.raftkv.adapters.raft.peer.PeerConnections;
+import io.raftkv.adapters.raft.peer.PeerChannels;
 import io.raftkv.adapters.raft.peer.PeerEndpoint;
 import io.raftkv.adapters.raft.peer.PeerGroups;
 import io.raftkv.adapters.raft.peer.PeerSecurity;
@@ -28,12 +28,12 @@ public final class PeerNetwork implements AutoCloseable {
   private final PeerThreads threads = new PeerThreads();
   private final RaftThreads shardThreads = new RaftThreads();
   private final PeerGroups groups = new PeerGroups();
-  private final PeerConnections connections;
+  private final PeerChannels connections;
   private final PeerEndpoint endpoint;
-  private final Visits visits;
+  private final PeerShardTransport visits;
   private final Supplier<@Nullable NodeCondition> condition;
-  private volatile @Nullable Identity first;
-  private volatile ClientAddresses clients = ClientAddresses.NONE;
+  private volatile @Nullable LocalIdentity first;
+  private volatile AdvertisedAddresses clients = AdvertisedAddresses.NONE;
   private volatile boolean closed;
 
   /**
@@ -48,8 +48,8 @@ public final class PeerNetwork implements AutoCloseable {
     PeerTls tls = options.tls();
     PeerSecurity security =
         tls == null ? null : new PeerSecurity(tls.keys(), tls.trust(), tls.allowsPlain());
-    connections = new PeerConnections(security, threads);
-    visits = new Visits(connections);
+    connections = new PeerChannels(security, threads);
+    visits = new PeerShardTransport(connections);
     endpoint = new PeerEndpoint(groups, security, threads);
   }
 
@@ -64,7 +64,7 @@ public final class PeerNetwork implements AutoCloseable {
    * @param grpc the address of gRPC; empty if gRPC is not served
    */
   public void servesClientsAt(String http, String grpc) {
-    clients = new ClientAddresses(http, grpc, clients.others());
+    clients = new AdvertisedAddresses(http, grpc, clients.others());
   }
 
   /** Sets the addresses of further APIs by their names, for the reports of this node. */
@@ -72,7 +72,7 @@ public final class PeerNetwork implements AutoCloseable {
     clients = clients.with(others);
   }
 
-  ClientAddresses clients() {
+  AdvertisedAddresses clients() {
     return clients;
   }
 
@@ -88,7 +88,7 @@ public final class PeerNetwork implements AutoCloseable {
     return groups;
   }
 
-  PeerConnections connections() {
+  PeerChannels connections() {
     return connections;
   }
 
@@ -97,9 +97,9 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /** Creates this node's identity in a group. */
-  Identity identityIn(RaftOptions group, int format) {
-    Identity identity =
-        new Identity(
+  LocalIdentity identityIn(RaftOptions group, int format) {
+    LocalIdentity identity =
+        new LocalIdentity(
             options.nodeId(),
             options.address(),
             new Release(options.version(), format),
@@ -112,12 +112,12 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /** Returns a way to find out whether a group goes on without this node. */
-  public Dismissal dismissalFrom(String group) {
-    return new Dismissal(options, new PeerCalls(connections, group));
+  public RemovalCheck dismissalFrom(String group) {
+    return new RemovalCheck(options, new PeerCalls(connections, group));
   }
 
   /** Returns the way to the shards that only other nodes have. */
-  public Visits visits() {
+  public PeerShardTransport visits() {
     return visits;
   }
 

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.log.VoteLimit;
-import io.raftkv.adapters.raft.member.Identity;
+import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.peer.PeerMessage.ChangeKind;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
@@ -13,7 +13,7 @@ import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.AppendReply;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.LeaderTerm;
-import io.raftkv.application.port.LeaseTimes;
+import io.raftkv.application.port.LeaseRenewer;
 import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.port.ReplicatedLog;
@@ -54,27 +54,27 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   private final AppliedIndex applied = new AppliedIndex();
   private final RaftThreads threads;
   private final PeerCalls peers;
-  private final Reports reports = new Reports();
-  private final StateComparison comparison = new StateComparison();
-  private final Identity identity;
-  private final Joining joining;
-  private final Serving serving;
+  private final PeerStatusTable reports = new PeerStatusTable();
+  private final DivergenceDetector comparison = new DivergenceDetector();
+  private final LocalIdentity identity;
+  private final JoinState joining;
+  private final ServingState serving;
   private final CurrentReplica current = new CurrentReplica();
-  private final ClockComparison clocks;
-  private final OwnParticipation participation;
+  private final ClusterClock clocks;
+  private final ParticipationView participation;
   private final VoteLimit limit = new VoteLimit();
-  private final ReplicaKeeper keeper;
+  private final ReplicaSupervisor keeper;
   private final VoteRecovery voteRecovery;
-  private final GroupOpening opening;
-  private final PeerExchange exchange;
-  private final ClusterLog log;
+  private final GroupStartup opening;
+  private final StatusGossip exchange;
+  private final ProposalRouter log;
   private final ReadIndexBarrier barrier;
-  private final LeaderLeases leases;
-  private final NodeEvents events;
-  private final Measurement measurement;
-  private final ChangeRequests changes;
-  private final MovedMembers moved;
-  private final NodeCluster cluster;
+  private final LeaseRenewalForwarder leases;
+  private final ReplicaEventHandler events;
+  private final RaftMetricsPoller measurement;
+  private final MembershipClient changes;
+  private final AddressUpdater moved;
+  private final RaftClusterAdmin cluster;
 
   /**
    * Creates a group. Nothing is changed on disk before {@link #start}.
@@ -95,34 +95,34 @@ public final class RaftGroup implements ReplicatedLog, Replication {
     this.codec = codec;
     NetworkOptions node = network.options();
     threads = network.threadsOf(options);
-    serving = new Serving(options.group());
+    serving = new ServingState(options.group());
     identity = network.identityIn(options, codec.newestFormat());
-    joining = new Joining(options.startMode());
+    joining = new JoinState(options.startMode());
     peers = new PeerCalls(network.connections(), options.group());
-    SelfReport selfReport =
-        new SelfReport(network, identity, joining, serving, current, applied, clock);
-    clocks = new ClockComparison(identity, current, clock, reports);
+    LocalStatus selfReport =
+        new LocalStatus(network, identity, joining, serving, current, applied, clock);
+    clocks = new ClusterClock(identity, current, clock, reports);
     participation =
-        new OwnParticipation(identity, joining, serving, current, reports, comparison, clocks);
-    Census census = new Census(selfReport, peers);
+        new ParticipationView(identity, joining, serving, current, reports, comparison, clocks);
+    PeerProbe census = new PeerProbe(selfReport, peers);
     keeper =
-        new ReplicaKeeper(
+        new ReplicaSupervisor(
             network, identity, serving, current, options, snapshots, applied, reports, limit);
     voteRecovery = new VoteRecovery(identity, serving, current, reports, limit, keeper);
     opening =
-        new GroupOpening(
+        new GroupStartup(
             options,
             identity,
             joining,
             census,
-            new ClusterCreation(identity, joining, serving, census, keeper, threads),
+            new ClusterBootstrap(identity, joining, serving, census, keeper, threads),
             keeper,
             voteRecovery);
     exchange =
-        new PeerExchange(
+        new StatusGossip(
             identity, joining, serving, current, selfReport, peers, reports, comparison, threads);
     log =
-        new ClusterLog(
+        new ProposalRouter(
             identity,
             serving,
             current,
@@ -151,12 +151,12 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             options.patience(),
             options.heartbeatTimeout());
     leases =
-        new LeaderLeases(
+        new LeaseRenewalForwarder(
             identity, serving, current, peers, confirmation, options.heartbeatTimeout());
-    Membership membership =
-        new Membership(options.group(), identity, current, peers, reports, exchange);
+    MembershipChanger membership =
+        new MembershipChanger(options.group(), identity, current, peers, reports, exchange);
     events =
-        new NodeEvents(
+        new ReplicaEventHandler(
             options.group(),
             identity,
             serving,
@@ -168,9 +168,9 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             keeper,
             threads,
             observer);
-    measurement = new Measurement(identity, current, options, reports, observer);
+    measurement = new RaftMetricsPoller(identity, current, options, reports, observer);
     changes =
-        new ChangeRequests(
+        new MembershipClient(
             identity,
             serving,
             current,
@@ -181,14 +181,14 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             threads,
             options.patience());
     moved =
-        new MovedMembers(
+        new AddressUpdater(
             current,
             reports,
             exchange,
             threads,
             (nodeId, address) -> changes.changeOnLeader(ChangeKind.JOIN, nodeId, address));
     cluster =
-        new NodeCluster(
+        new RaftClusterAdmin(
             network,
             identity,
             current,
@@ -202,7 +202,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
         .groups()
         .add(
             options.group(),
-            new PeerAnswers(
+            new PeerRequestHandler(
                 identity,
                 serving,
                 current,
@@ -211,7 +211,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
                 leases,
                 exchange,
                 membership,
-                new Admission(identity, joining, current, keeper),
+                new JoinHandler(identity, joining, current, keeper),
                 snapshots,
                 limit,
                 network.visits(),
@@ -234,7 +234,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   }
 
   @Override
-  public LeaseTimes leaseTimes(LeaseTimes own) {
+  public LeaseRenewer leaseTimes(LeaseRenewer own) {
     return leases.over(own);
   }
 

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.raft;
 
-import io.raftkv.adapters.raft.member.Identity;
+import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.peer.PeerCalls;
 import io.raftkv.adapters.raft.peer.PeerMessage;
 import io.raftkv.adapters.raft.replica.AppliedIndex;
@@ -49,8 +49,8 @@ final class ReadIndexBarrier implements ReadBarrier {
   private static final CompletableFuture<Reached> FRESH =
       CompletableFuture.completedFuture(new Reached(null));
 
-  private final Identity identity;
-  private final Serving serving;
+  private final LocalIdentity identity;
+  private final ServingState serving;
   private final CurrentReplica current;
   private final PeerCalls peers;
   private final LeaderConfirmation confirmation;
@@ -83,8 +83,8 @@ final class ReadIndexBarrier implements ReadBarrier {
   private record Waiter(long sinceNanos, CompletableFuture<Reached> reached) {}
 
   ReadIndexBarrier(
-      Identity identity,
-      Serving serving,
+      LocalIdentity identity,
+      ServingState serving,
       CurrentReplica current,
       PeerCalls peers,
       LeaderConfirmation confirmation,

@@ -4,10 +4,10 @@ import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.LogScan;
 import io.raftkv.adapters.raft.log.VoteFile;
-import io.raftkv.adapters.raft.member.Identity;
 import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
-import io.raftkv.domain.state.View;
+import io.raftkv.domain.state.AppliedState;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessMode;
@@ -36,9 +36,9 @@ final class StartCheck {
           + " its folders away and start it with raft.join_addr";
 
   private final RaftOptions options;
-  private final Identity identity;
+  private final LocalIdentity identity;
 
-  StartCheck(RaftOptions options, Identity identity) {
+  StartCheck(RaftOptions options, LocalIdentity identity) {
     this.options = options;
     this.identity = identity;
   }
@@ -89,7 +89,7 @@ final class StartCheck {
    * @param fresh the incarnation of a new node
    * @param snapshot the state in the newest snapshot; null if there is none
    */
-  Decision decide(@Nullable Member known, Incarnation fresh, @Nullable View snapshot)
+  Decision decide(@Nullable Member known, Incarnation fresh, @Nullable AppliedState snapshot)
       throws IOException {
     requireAccess(options.raftFolder());
     return known == null ? decideForNewNode(fresh, snapshot) : decideForKnownNode(known, snapshot);
@@ -104,7 +104,8 @@ final class StartCheck {
     }
   }
 
-  private Decision decideForKnownNode(Member member, @Nullable View snapshot) throws IOException {
+  private Decision decideForKnownNode(Member member, @Nullable AppliedState snapshot)
+      throws IOException {
     if (!member.nodeId().equals(identity.nodeId())) {
       return new Decision.Refused(
           options.memberFile()
@@ -136,7 +137,8 @@ final class StartCheck {
     return checkLog(member, log, snapshot);
   }
 
-  private Decision checkLog(Member member, Path log, @Nullable View snapshot) throws IOException {
+  private Decision checkLog(Member member, Path log, @Nullable AppliedState snapshot)
+      throws IOException {
     long covered = snapshot == null ? -1 : snapshot.appliedIndex();
     return switch (new LogScan(log).run()) {
       case LogScan.Result.Damaged(String what) ->
@@ -157,7 +159,7 @@ final class StartCheck {
       Member member,
       Path log,
       LogPosition last,
-      @Nullable View snapshot,
+      @Nullable AppliedState snapshot,
       LogScan.Result.@Nullable Torn torn)
       throws IOException {
     String objection = new VoteFile(log).objection(last.term());
@@ -207,7 +209,8 @@ final class StartCheck {
             + REJOIN_HINT);
   }
 
-  private Decision decideForNewNode(Incarnation fresh, @Nullable View snapshot) throws IOException {
+  private Decision decideForNewNode(Incarnation fresh, @Nullable AppliedState snapshot)
+      throws IOException {
     List<Path> foreignLogs = foreignLogs();
     if (!foreignLogs.isEmpty()) {
       return new Decision.Refused(
@@ -237,7 +240,7 @@ final class StartCheck {
   }
 
   private Decision createTogether(
-      Map<String, String> members, Incarnation fresh, @Nullable View snapshot) {
+      Map<String, String> members, Incarnation fresh, @Nullable AppliedState snapshot) {
     String listed = members.get(identity.nodeId());
     if (listed == null) {
       return new Decision.Refused(
@@ -263,7 +266,7 @@ final class StartCheck {
    * Returns the id of the cluster. It is the same on all nodes with the same list and the same data
    * of the same store, and on no others.
    */
-  private UUID clusterId(Map<String, String> members, @Nullable View snapshot) {
+  private UUID clusterId(Map<String, String> members, @Nullable AppliedState snapshot) {
     String named =
         options.group()
             + new TreeMap<>(members)

@@ -2,8 +2,8 @@ package io.raftkv.adapters.raft;
 
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.VoteLimit;
-import io.raftkv.adapters.raft.member.Identity;
-import io.raftkv.adapters.raft.peer.NodeReport;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.peer.PeerStatus;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Leadership;
@@ -26,22 +26,22 @@ import org.jspecify.annotations.Nullable;
 final class VoteRecovery {
   private static final Logger LOG = LogManager.getLogger(VoteRecovery.class);
 
-  private final Identity identity;
-  private final Serving serving;
+  private final LocalIdentity identity;
+  private final ServingState serving;
   private final CurrentReplica current;
-  private final Reports reports;
+  private final PeerStatusTable reports;
   private final VoteLimit limit;
-  private final ReplicaKeeper keeper;
+  private final ReplicaSupervisor keeper;
   private List<String> lastSilent = List.of();
   private boolean logged;
 
   VoteRecovery(
-      Identity identity,
-      Serving serving,
+      LocalIdentity identity,
+      ServingState serving,
       CurrentReplica current,
-      Reports reports,
+      PeerStatusTable reports,
       VoteLimit limit,
-      ReplicaKeeper keeper) {
+      ReplicaSupervisor keeper) {
     this.identity = identity;
     this.serving = serving;
     this.current = current;
@@ -86,7 +86,7 @@ final class VoteRecovery {
    */
   private @Nullable LogPosition findLeaderLogEnd(ReplicaInfo info, Set<String> others) {
     for (String name : others) {
-      NodeReport leader = reports.recent(name, PeerExchange.RECENT);
+      PeerStatus leader = reports.recent(name, StatusGossip.RECENT);
       if (leader != null
           && leader.role().equals(Leadership.LEADER)
           && info.members().isQuorum(member -> isInTerm(member, leader.term()))) {
@@ -97,8 +97,8 @@ final class VoteRecovery {
   }
 
   private boolean isInTerm(String member, long term) {
-    NodeReport report =
-        member.equals(identity.nodeId()) ? null : reports.recent(member, PeerExchange.RECENT);
+    PeerStatus report =
+        member.equals(identity.nodeId()) ? null : reports.recent(member, StatusGossip.RECENT);
     return report != null && report.term() == term;
   }
 
@@ -107,7 +107,7 @@ final class VoteRecovery {
     LogPosition longest = end;
     List<String> silent = new ArrayList<>();
     for (String name : others) {
-      NodeReport report = reports.recent(name, PeerExchange.RECENT);
+      PeerStatus report = reports.recent(name, StatusGossip.RECENT);
       if (report == null || report.lastLogTerm() < 0) {
         silent.add(name);
       } else {

@@ -30,7 +30,7 @@ final class StaleReadsTest {
   private final AppliedIndex applied = mock(AppliedIndex.class);
   private final RaftThreads threads = mock(RaftThreads.class);
   private final CompletableFuture<Void> applying = new CompletableFuture<>();
-  private final Serving serving = new Serving("");
+  private final ServingState serving = new ServingState("");
   private final ReadIndexBarrier barrier =
       new ReadIndexBarrier(
           mock(),

@@ -3,8 +3,8 @@ package io.raftkv.adapters.raft;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.raftkv.adapters.raft.member.Identity;
 import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.LocalIdentity;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.Release;
 import io.raftkv.testkit.keys.InvertingCipher;
@@ -37,7 +37,7 @@ final class StartCheckTest {
             time.plus(time),
             time);
     StartCheck check =
-        new StartCheck(options, new Identity("n1", "n1:1", new Release("1", 9), file, null));
+        new StartCheck(options, new LocalIdentity("n1", "n1:1", new Release("1", 9), file, null));
     Incarnation any = Incarnation.initial(new UUID(3, 4));
     Member member = Member.create("n1", new UUID(1, 2), any).withLogCreated();
     assertInstanceOf(StartCheck.Decision.Refused.class, check.decide(member, any, null));

@@ -6,11 +6,11 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.Passwords;
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.ApiKey;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
@@ -33,29 +33,29 @@ import org.jspecify.annotations.Nullable;
 public final class AccountService implements Accounts {
   private static final int PREFIXES_MAX = 100;
 
-  private final Directory directory;
+  private final AuthStore directory;
   private final Passwords passwords;
-  private final KeyUse keyUse;
-  private final Tenants tenants;
+  private final ApiKeyUsage keyUse;
+  private final TenantQuotas tenants;
   private final InstantSource clock;
   private final boolean anyPassword;
   private final SecureRandom random = new SecureRandom();
 
   /** Creates the service over the directory. */
   public AccountService(
-      Directory directory,
+      AuthStore directory,
       Passwords passwords,
-      KeyUse keyUse,
-      Tenants tenants,
+      ApiKeyUsage keyUse,
+      TenantQuotas tenants,
       InstantSource clock) {
     this(directory, passwords, keyUse, tenants, clock, false);
   }
 
   private AccountService(
-      Directory directory,
+      AuthStore directory,
       Passwords passwords,
-      KeyUse keyUse,
-      Tenants tenants,
+      ApiKeyUsage keyUse,
+      TenantQuotas tenants,
       InstantSource clock,
       boolean anyPassword) {
     this.directory = directory;
@@ -129,7 +129,7 @@ public final class AccountService implements Accounts {
     if (why != null) {
       return CompletableFuture.completedFuture(new AccountReply.Denied<>(why));
     }
-    return Busy.asThrottled(
+    return HashingOverload.asThrottled(
         hash(wanted.password())
             .thenCompose(
                 hash -> {
@@ -158,7 +158,7 @@ public final class AccountService implements Accounts {
 
   private @Nullable AccountReply<User> invalid(NewUser wanted) {
     if (!User.isName(wanted.name())) {
-      return new AccountReply.Invalid<>("invalid_username", "a username is " + Names.RULE);
+      return new AccountReply.Invalid<>("invalid_username", "a username is " + NameRule.RULE);
     }
     AccountReply<User> byRole = invalid(wanted.role(), wanted.scope());
     return byRole == null ? this.<User>invalid(wanted.name(), wanted.password()) : byRole;
@@ -230,7 +230,7 @@ public final class AccountService implements Accounts {
     if (weak != null) {
       return CompletableFuture.completedFuture(weak);
     }
-    return Busy.asThrottled(
+    return HashingOverload.asThrottled(
         hash(newPassword)
             .thenCompose(
                 hash ->
@@ -249,7 +249,7 @@ public final class AccountService implements Accounts {
       String action,
       UUID id,
       AccessChange change,
-      Function<AccessDirectory, @Nullable T> result) {
+      Function<AuthState, @Nullable T> result) {
     User user = directory.now().user(id);
     return directory.change(
         caller, action, user == null ? id.toString() : user.name(), change, result);
@@ -297,13 +297,13 @@ public final class AccountService implements Accounts {
     if (invalid != null) {
       return CompletableFuture.completedFuture(invalid);
     }
-    String text = wanted.text() == null ? KeyText.fresh(random) : wanted.text();
+    String text = wanted.text() == null ? ApiKeySecrets.fresh(random) : wanted.text();
     long now = clock.millis();
     Duration timeToLive = wanted.timeToLive();
     ApiKey key =
         new ApiKey(
             UUID.randomUUID(),
-            KeyText.digest(text),
+            ApiKeySecrets.digest(text),
             caller.principal().userId(),
             wanted.name(),
             wanted.role(),
@@ -340,7 +340,7 @@ public final class AccountService implements Accounts {
       return new AccountReply.Invalid<>(
           "invalid_name", "a name has at most " + ApiKey.NAME_BYTES_MAX + " bytes");
     }
-    if (wanted.text() != null && !KeyText.hasForm(wanted.text())) {
+    if (wanted.text() != null && !ApiKeySecrets.hasForm(wanted.text())) {
       return new AccountReply.Invalid<>(
           "invalid_api_key",
           "key is rftkv_ and 32 random bytes in base64url; leave it out for a new one");

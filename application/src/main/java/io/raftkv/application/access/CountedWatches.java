@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** The watches of a root, which count against its quota while they are open. */
-record CountedWatches(PermittedWatches watches, Tenants tenants, Key root)
+record CountedWatches(PermittedWatches watches, TenantQuotas tenants, Key root)
     implements PermittedWatches {
   /** Ends a watch before it opens. So a refusal comes on the thread of all other signals. */
   private static final WatchPermit NO_ROOM =

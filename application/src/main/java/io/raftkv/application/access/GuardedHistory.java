@@ -3,7 +3,7 @@ package io.raftkv.application.access;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.edge.Tenancy;
+import io.raftkv.application.edge.CallerShards;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** The requests that drop history, as one caller may send them. */
-record GuardedHistory(KeyValueStore store, Caller caller, AccessService access) {
+record GuardedHistory(KeyValueStore store, Caller caller, UserAuth access) {
   CompletableFuture<WriteReply> compact(long revision) {
     return run(
         access.decide(caller, Action.COMPACT),
@@ -26,8 +26,9 @@ record GuardedHistory(KeyValueStore store, Caller caller, AccessService access) 
   private CompletableFuture<WriteReply> repeatedForOwner(long revision, WriteReply ended) {
     return ended instanceof WriteReply.Denied
             && !access.callers().isCurrent(caller)
-            && access.callers().refreshed(caller) instanceof Callers.Refreshed.Valid(Caller now)
-            && new Tenancy(now, access.shards()).mayCompact()
+            && access.callers().refreshed(caller)
+                instanceof CallerRevalidator.Refreshed.Valid(Caller now)
+            && new CallerShards(now, access.shards()).mayCompact()
         ? access.guarded(now).compact(revision)
         : CompletableFuture.completedFuture(ended);
   }
@@ -45,7 +46,7 @@ record GuardedHistory(KeyValueStore store, Caller caller, AccessService access) 
 
   private WriteReply audited(WriteReply ended) {
     if (ended instanceof WriteReply.Denied(Denial why)) {
-      access.audit().denied(caller, AuditNotes.word(Action.COMPACT), "", why);
+      access.audit().denied(caller, Auditor.word(Action.COMPACT), "", why);
     }
     return ended;
   }

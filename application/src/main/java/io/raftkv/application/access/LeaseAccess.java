@@ -4,7 +4,7 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.rooted.Root;
+import io.raftkv.application.rooted.Namespace;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRanges;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leases the leases with all keys
  */
-record LeaseAccess(Leases leases, Caller caller, Tenants tenants) {
+record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants) {
   private static final WriteReply NOT_FOUND = new WriteReply.Applied(new Outcome.LeaseNotFound());
 
   /** Returns whether the caller is kept from no lease, given the keys that it is allowed. */
@@ -86,7 +86,7 @@ record LeaseAccess(Leases leases, Caller caller, Tenants tenants) {
 
   /** Returns the keys below the caller's root; all keys if it has none. */
   KeyRanges below() {
-    return Root.of(caller.root()).below();
+    return Namespace.of(caller.root()).below();
   }
 
   private CompletableFuture<@Nullable WriteReply> ask(

@@ -2,8 +2,8 @@ package io.raftkv.application.access;
 
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.Transaction;
-import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.TxnTree;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
@@ -64,7 +64,7 @@ record MissingLeases(Set<Long> ids) {
 
   private OrderedTransaction.Operation operation(OrderedTransaction.Operation operation) {
     return switch (operation) {
-      case OrderedTransaction.Operation.Write(Branches.Write write) ->
+      case OrderedTransaction.Operation.Write(TxnTree.Write write) ->
           new OrderedTransaction.Operation.Write(write(write));
       case OrderedTransaction.Operation.Nested(OrderedTransaction inner) ->
           new OrderedTransaction.Operation.Nested(replacedIn(inner));
@@ -72,12 +72,12 @@ record MissingLeases(Set<Long> ids) {
     };
   }
 
-  private Branches.Write write(Branches.Write write) {
+  private TxnTree.Write write(TxnTree.Write write) {
     return switch (write) {
-      case Branches.Write.Put(Command.Put put) -> new Branches.Write.Put(replacedIn(put));
-      case Branches.Write.Rewrite(var key, var value, Branches.Lifetime(long deadline, long id)) ->
-          new Branches.Write.Rewrite(key, value, new Branches.Lifetime(deadline, replaced(id)));
-      case Branches.Write.Rewrite _, Branches.Write.Delete _ -> write;
+      case TxnTree.Write.Put(Command.Put put) -> new TxnTree.Write.Put(replacedIn(put));
+      case TxnTree.Write.Rewrite(var key, var value, TxnTree.Lifetime(long deadline, long id)) ->
+          new TxnTree.Write.Rewrite(key, value, new TxnTree.Lifetime(deadline, replaced(id)));
+      case TxnTree.Write.Rewrite _, TxnTree.Write.Delete _ -> write;
     };
   }
 }

@@ -4,10 +4,10 @@ import io.raftkv.application.api.AccountReply;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Roles;
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.Action;
-import io.raftkv.domain.access.CredentialDemand;
+import io.raftkv.domain.access.AuthEnabled;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 public final class RoleService implements Roles {
   private static final int SECRET_BYTES = 32;
 
-  private final Directory directory;
+  private final AuthStore directory;
   private final InstantSource clock;
   private final SecureRandom random = new SecureRandom();
 
   /** Creates the service over the directory. */
-  public RoleService(Directory directory, InstantSource clock) {
+  public RoleService(AuthStore directory, InstantSource clock) {
     this.directory = directory;
     this.clock = clock;
   }
@@ -84,7 +84,7 @@ public final class RoleService implements Roles {
       String object,
       String role,
       Function<String, AccessChange> change,
-      Function<AccessDirectory, @Nullable T> result) {
+      Function<AuthState, @Nullable T> result) {
     return User.isName(role)
         ? directory.change(caller, action, object, change.apply(role), result)
         : CompletableFuture.completedFuture(new AccountReply.Refused<>(AccessRefusal.NO_SUCH_ROLE));
@@ -95,7 +95,7 @@ public final class RoleService implements Roles {
       Caller caller, String name, List<Permission> permissions) {
     if (!User.isName(name)) {
       return CompletableFuture.completedFuture(
-          new AccountReply.Invalid<>("invalid_role_name", "a role's name is " + Names.RULE));
+          new AccountReply.Invalid<>("invalid_role_name", "a role's name is " + NameRule.RULE));
     }
     if (permissions.stream().map(Permission::range).distinct().count() < permissions.size()) {
       return CompletableFuture.completedFuture(
@@ -187,8 +187,8 @@ public final class RoleService implements Roles {
         caller,
         "demand_credentials",
         "",
-        new AccessChange.DemandCredentials(new CredentialDemand(text)),
-        AccessDirectory::revision);
+        new AccessChange.EnableAuth(new AuthEnabled(text)),
+        AuthState::revision);
   }
 
   @Override
@@ -203,7 +203,7 @@ public final class RoleService implements Roles {
             caller,
             "end_demand_for_credentials",
             "",
-            new AccessChange.EndDemand(),
-            AccessDirectory::revision);
+            new AccessChange.DisableAuth(),
+            AuthState::revision);
   }
 }

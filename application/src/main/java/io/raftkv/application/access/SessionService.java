@@ -29,7 +29,7 @@ public final class SessionService implements Sessions {
 
   private static final String CHANGE_PASSWORD = "change_password";
 
-  private final Directory directory;
+  private final AuthStore directory;
   private final Passwords passwords;
   private final Tokens tokens;
   private final AttemptLimiter limiter;
@@ -43,7 +43,7 @@ public final class SessionService implements Sessions {
    * @param tokenLife the lifetime of a token, at least a second
    */
   public SessionService(
-      Directory directory,
+      AuthStore directory,
       Passwords passwords,
       Tokens tokens,
       AttemptLimiter limiter,
@@ -90,7 +90,7 @@ public final class SessionService implements Sessions {
     }
     User user = directory.now().user(name);
     String hash = user == null ? "" : user.passwordHash();
-    return Busy.asThrottled(
+    return HashingOverload.asThrottled(
         passwords
             .matches(password, hash)
             .thenApply(matches -> loggedIn(origin, name, hash, matches)));
@@ -231,7 +231,7 @@ public final class SessionService implements Sessions {
     if (wait.isPositive()) {
       return CompletableFuture.completedFuture(throttled(user.name(), caller.origin(), wait));
     }
-    return Busy.asThrottled(
+    return HashingOverload.asThrottled(
         passwords
             .matches(oldPassword, user.passwordHash())
             .thenCompose(

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * <p>The role {@code none} is stored as the role {@link Role#READ} for {@link Scope#NONE}. No API
  * shows a stored role beside that scope, so no higher one may be stored there, or outlast it.
  */
-record UserRights(Directory directory, InstantSource clock, Caller.Known caller, UUID id) {
+record UserRights(AuthStore directory, InstantSource clock, Caller.Known caller, UUID id) {
   CompletableFuture<AccountReply<User>> setRole(Role role) {
     return withUser(
         user ->
@@ -87,7 +87,7 @@ record UserRights(Directory directory, InstantSource clock, Caller.Known caller,
 
   private CompletableFuture<AccountReply<User>> storeRole(Role role) {
     return store(
-        "set_role " + AuditNotes.word(role), new AccessChange.SetRole(id, role, clock.millis()));
+        "set_role " + Auditor.word(role), new AccessChange.SetRole(id, role, clock.millis()));
   }
 
   private CompletableFuture<AccountReply<User>> storeScope(Scope scope) {

@@ -1,6 +1,6 @@
 package io.raftkv.application.api;
 
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Rights;
 import io.raftkv.domain.key.Key;
@@ -68,8 +68,8 @@ public sealed interface Caller {
   record Known(Principal principal, long directoryRevision, long expiresMillis, Origin origin)
       implements Caller {
     /** Returns the authority that the caller's commands carry. */
-    public Authority authority() {
-      return new Authority(principal.actor(), directoryRevision);
+    public AuthContext authority() {
+      return new AuthContext(principal.actor(), directoryRevision);
     }
 
     @Override

@@ -57,7 +57,7 @@ public interface Cluster {
    * Adds the node as a voting member. If the node is a member already, the reply is {@code Done}
    * and nothing changes.
    */
-  CompletableFuture<ChangeReply> join(Newcomer newcomer);
+  CompletableFuture<ChangeReply> join(JoinRequest newcomer);
 
   /** Removes the member, even if it is the leader. */
   CompletableFuture<ChangeReply> remove(String nodeId);
@@ -73,7 +73,7 @@ public interface Cluster {
    *
    * @param address where other nodes reach the node, {@code host:port}
    */
-  record Newcomer(String nodeId, String address) {}
+  record JoinRequest(String nodeId, String address) {}
 
   /**
    * A member of the cluster.

@@ -79,7 +79,7 @@ public interface KeyValueStore {
    * here. Earlier revisions become unreadable, and watches end. The outcome is {@code Compacted}
    * with the new revision.
    *
-   * @param above at most {@link io.raftkv.domain.command.Command.LeapAhead#ABOVE_MAX}
+   * @param above at most {@link io.raftkv.domain.command.Command.BumpRevision#ABOVE_MAX}
    */
   CompletableFuture<WriteReply> leapAhead(long above);
 

@@ -48,7 +48,7 @@ public interface Leases {
    *
    * @param keysAtMost the largest number of keys to return; 0 for none
    */
-  CompletableFuture<LeaseReply<Shown>> show(long id, int keysAtMost);
+  CompletableFuture<LeaseReply<LeaseDetails>> show(long id, int keysAtMost);
 
   /**
    * Returns a page of leases by ascending id.
@@ -89,9 +89,9 @@ public interface Leases {
   record Ended(long revision, int keys) {}
 
   /** A lease with its first keys, in ascending order. */
-  record Shown(Held lease, List<Key> keys, boolean hasMoreKeys) {
+  record LeaseDetails(Held lease, List<Key> keys, boolean hasMoreKeys) {
     /** Keeps its own copy of the list. */
-    public Shown {
+    public LeaseDetails {
       keys = List.copyOf(keys);
     }
   }

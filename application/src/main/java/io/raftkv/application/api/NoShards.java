@@ -16,7 +16,7 @@ final class NoShards implements Shards {
   }
 
   @Override
-  public List<Kept> kept() {
+  public List<NoSplitRange> kept() {
     return List.of();
   }
 

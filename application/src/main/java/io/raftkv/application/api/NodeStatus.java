@@ -19,7 +19,7 @@ public record NodeStatus(
     @Nullable String leaderHttpAddress,
     @Nullable String grpcAddress,
     @Nullable NotReady notReady,
-    @Nullable Ailment ailment) {
+    @Nullable FatalCondition ailment) {
   /** Creates the status of a healthy node that serves no gRPC. */
   public NodeStatus(
       String mode, String role, @Nullable String leaderHttpAddress, @Nullable NotReady notReady) {
@@ -40,5 +40,5 @@ public record NodeStatus(
    * @param code a stable code for programs
    * @param message a text for people: the fault, and what to do
    */
-  public record Ailment(String code, String message) {}
+  public record FatalCondition(String code, String message) {}
 }

@@ -1,9 +1,9 @@
 package io.raftkv.application.api;
 
-import io.raftkv.domain.command.Branches;
-import io.raftkv.domain.command.Branches.Condition;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.command.KeyNeed;
+import io.raftkv.domain.command.KeyAccess;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.command.TxnTree.Condition;
 import io.raftkv.domain.key.KeyRange;
 import java.util.List;
 import java.util.stream.Stream;
@@ -56,7 +56,7 @@ public record OrderedTransaction(
   /** One operation. */
   public sealed interface Operation {
     /** A change of keys. */
-    record Write(Branches.Write write) implements Operation {}
+    record Write(TxnTree.Write write) implements Operation {}
 
     /**
      * A read of the keys in a range, which can be a single key.
@@ -71,28 +71,28 @@ public record OrderedTransaction(
   }
 
   /** Returns the rights that the transaction needs, whichever operations run. */
-  public Stream<KeyNeed> needs() {
+  public Stream<KeyAccess> needs() {
     return Stream.concat(
-        conditions.stream().map(condition -> KeyNeed.toRead(condition.range())),
+        conditions.stream().map(condition -> KeyAccess.toRead(condition.range())),
         operations()
             .flatMap(
                 operation ->
                     switch (operation) {
                       case Operation.Nested(OrderedTransaction inner) -> inner.needs();
-                      case Operation.Read read -> Stream.of(KeyNeed.toRead(read.range()));
-                      case Operation.Write(Branches.Write write) ->
-                          Stream.of(KeyNeed.toWrite(write.range()));
+                      case Operation.Read read -> Stream.of(KeyAccess.toRead(read.range()));
+                      case Operation.Write(TxnTree.Write write) ->
+                          Stream.of(KeyAccess.toWrite(write.range()));
                     }));
   }
 
   /** Returns the rights that the reads need. The command does not contain them. */
-  public Stream<KeyNeed> reads() {
+  public Stream<KeyAccess> reads() {
     return operations()
         .flatMap(
             operation ->
                 switch (operation) {
                   case Operation.Nested(OrderedTransaction inner) -> inner.reads();
-                  case Operation.Read read -> Stream.of(KeyNeed.toRead(read.range()));
+                  case Operation.Read read -> Stream.of(KeyAccess.toRead(read.range()));
                   case Operation.Write _ -> Stream.empty();
                 });
   }
@@ -131,9 +131,9 @@ public record OrderedTransaction(
             operation ->
                 switch (operation) {
                   case Operation.Nested(OrderedTransaction inner) -> inner.leases();
-                  case Operation.Write(Branches.Write.Put(Command.Put put)) ->
+                  case Operation.Write(TxnTree.Write.Put(Command.Put put)) ->
                       Stream.of(put.lease());
-                  case Operation.Write(Branches.Write.Rewrite(_, _, Branches.Lifetime lifetime))
+                  case Operation.Write(TxnTree.Write.Rewrite(_, _, TxnTree.Lifetime lifetime))
                       when lifetime != null ->
                       Stream.of(lifetime.lease());
                   case Operation.Write _, Operation.Read _ -> Stream.empty();

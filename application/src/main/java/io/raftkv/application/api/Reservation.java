@@ -9,7 +9,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the {@link AnswerBudget} that one request holds, from before its answer is built
+ * The part of the {@link ResponseBudget} that one request holds, from before its answer is built
  * until the answer has left the node. Thread-safe; no method blocks. After a wait, the futures
  * complete on a thread of the common pool.
  */
@@ -17,19 +17,19 @@ public final class Reservation implements AutoCloseable {
   /** The most that a write reserves for its list of keys, before it knows their sizes. */
   private static final long WRITE_BYTES_MAX = 4L << 20;
 
-  private final AnswerBudget budget;
+  private final ResponseBudget budget;
   private final Runnable disconnect;
   private volatile boolean isUsed; // until then, nothing needs the budget's lock
   private volatile boolean isCancelled;
   private volatile @Nullable WatchBuffer events;
 
   // Guarded by the budget.
-  AnswerBudget.@Nullable Pool pool;
+  ResponseBudget.@Nullable Pool pool;
   long bytes;
   boolean isSending;
   long readDeadline;
 
-  Reservation(AnswerBudget budget, Runnable disconnect) {
+  Reservation(ResponseBudget budget, Runnable disconnect) {
     this.budget = budget;
     this.disconnect = disconnect;
   }
@@ -71,11 +71,11 @@ public final class Reservation implements AutoCloseable {
   public <T> CompletableFuture<Optional<T>> write(
       long keys, Supplier<CompletableFuture<T>> write, ToLongFunction<T> size) {
     long listBytes =
-        Math.min(keys, WRITE_BYTES_MAX / AnswerBudget.KEY_BYTES) * AnswerBudget.KEY_BYTES;
+        Math.min(keys, WRITE_BYTES_MAX / ResponseBudget.KEY_BYTES) * ResponseBudget.KEY_BYTES;
     // The waiting answers of writes hold their values, so their number must not grow without end.
     long first =
         keys > 0 && budget.isBehindWrites()
-            ? Math.max(listBytes, AnswerBudget.SMALL_BYTES + 1)
+            ? Math.max(listBytes, ResponseBudget.SMALL_BYTES + 1)
             : listBytes;
     Supplier<CompletableFuture<Optional<T>>> made =
         () -> write.get().thenCompose(reply -> written(reply, size.applyAsLong(reply)));
@@ -125,7 +125,7 @@ public final class Reservation implements AutoCloseable {
 
   /** Counts an answer that exists already and must not be refused, even beyond the budget. */
   public void force(long needed) {
-    if (needed > AnswerBudget.UNCOUNTED_BYTES) {
+    if (needed > ResponseBudget.UNCOUNTED_BYTES) {
       isUsed = true;
       budget.force(this, needed);
     }
@@ -138,7 +138,7 @@ public final class Reservation implements AutoCloseable {
   }
 
   private boolean resize(long needed) {
-    if (needed <= AnswerBudget.UNCOUNTED_BYTES && !isUsed) {
+    if (needed <= ResponseBudget.UNCOUNTED_BYTES && !isUsed) {
       return true;
     }
     isUsed = true;

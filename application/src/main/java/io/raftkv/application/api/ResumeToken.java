@@ -1,6 +1,6 @@
 package io.raftkv.application.api;
 
-import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.RangeTransfer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +12,7 @@ import java.util.List;
  * @param departures the moves of keys that have left one group, and have not reached the next one
  *     at its mark
  */
-public record ResumeToken(List<Mark> marks, List<Departure> departures) {
+public record ResumeToken(List<ShardPosition> marks, List<PendingTransfer> departures) {
   /** Copies the lists, and refuses a token without any position. */
   public ResumeToken {
     marks = List.copyOf(marks);
@@ -28,19 +28,20 @@ public record ResumeToken(List<Mark> marks, List<Departure> departures) {
    * @param revision the last revision that the watcher has as a whole
    * @param told the number of changes of the next revision that the watcher has
    */
-  public record Mark(long shard, long revision, int told) {}
+  public record ShardPosition(long shard, long revision, int told) {}
 
   /**
    * A move that has begun.
    *
    * @param revision the last revision at which the source had the keys
    */
-  public record Departure(Move move, long revision) {}
+  public record PendingTransfer(RangeTransfer move, long revision) {}
 
   /** Returns the position after only so many changes of the revision that led to this token. */
   public ResumeToken partly(int told) {
-    List<Mark> earlier = new ArrayList<>(marks);
-    earlier.set(0, new Mark(marks.getFirst().shard(), marks.getFirst().revision() - 1, told));
+    List<ShardPosition> earlier = new ArrayList<>(marks);
+    earlier.set(
+        0, new ShardPosition(marks.getFirst().shard(), marks.getFirst().revision() - 1, told));
     return new ResumeToken(earlier, departures);
   }
 }

@@ -27,7 +27,7 @@ public interface Shards {
   List<Host> hosts();
 
   /** Returns the ranges that no split may cut. */
-  List<Kept> kept();
+  List<NoSplitRange> kept();
 
   /** Begins a change. The keys stay readable and writable meanwhile. */
   CompletableFuture<Reply> change(Request request);
@@ -39,7 +39,7 @@ public interface Shards {
   record Split(KeyRange range) implements Request {}
 
   /** Gives about half of a group's memory to a new shard. */
-  record Halve(long id) implements Request {}
+  record SplitInHalf(long id) implements Request {}
 
   /**
    * Gives the keys of a shard to a neighbour, or with 0 to the first group. A shard that is still
@@ -65,7 +65,7 @@ public interface Shards {
   record KeepTogether(KeyRange range, long quotaBytes, boolean ownShard) implements Request {}
 
   /** Ends a {@link KeepTogether} of exactly this range, and its quota. */
-  record LetSplit(KeyRange range) implements Request {}
+  record AllowSplit(KeyRange range) implements Request {}
 
   /**
    * A range that is kept together.
@@ -73,7 +73,7 @@ public interface Shards {
    * @param shard the group that has the keys
    * @param ownShard whether that group has no other keys. The quota counts only then
    */
-  record Kept(KeyRange range, long quotaBytes, long shard, boolean ownShard) {}
+  record NoSplitRange(KeyRange range, long quotaBytes, long shard, boolean ownShard) {}
 
   /**
    * A node and its part of the shards.

@@ -2,7 +2,7 @@ package io.raftkv.application.api;
 
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
-import io.raftkv.domain.command.KeyNeed;
+import io.raftkv.domain.command.KeyAccess;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.util.ArrayList;
@@ -60,15 +60,15 @@ public record Transaction(
   }
 
   /** Returns the rights that the transaction needs, whichever operations run. */
-  public Stream<KeyNeed> needs() {
-    return Stream.concat(KeyNeed.of(command()), reads());
+  public Stream<KeyAccess> needs() {
+    return Stream.concat(KeyAccess.of(command()), reads());
   }
 
   /** Returns the rights that the reads need. The command does not contain them. */
-  public Stream<KeyNeed> reads() {
+  public Stream<KeyAccess> reads() {
     return Stream.concat(then.stream(), otherwise.stream())
         .filter(Operation.Read.class::isInstance)
-        .map(read -> KeyNeed.toRead(KeyRange.of(read.key())));
+        .map(read -> KeyAccess.toRead(KeyRange.of(read.key())));
   }
 
   /** Returns the most keys that the reads can return, whichever operations run. */

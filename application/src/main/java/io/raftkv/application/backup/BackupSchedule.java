@@ -125,7 +125,7 @@ public final class BackupSchedule implements Backups {
     observer.failed(fault);
   }
 
-  private static Stored stored(ArchiveName name) {
+  private static Stored stored(BackupName name) {
     return new Stored(name.text(), name.takenAt().toEpochMilli());
   }
 
@@ -171,19 +171,19 @@ public final class BackupSchedule implements Backups {
     }
   }
 
-  private Instant due(List<ArchiveName> archives, Instant now, Instant since, boolean hasQuorum) {
+  private Instant due(List<BackupName> archives, Instant now, Instant since, boolean hasQuorum) {
     Duration grace =
         !hasQuorum ? patience.multipliedBy(2) : leads.getAsBoolean() ? Duration.ZERO : patience;
     // Backups that a wrong clock has dated ahead are ignored: they would suspend the schedule.
-    Instant end = now.plus(shorter(every, ArchiveName.CLOCKS_APART));
-    Optional<ArchiveName> latest =
+    Instant end = now.plus(shorter(every, BackupName.CLOCKS_APART));
+    Optional<BackupName> latest =
         archives.stream()
             .filter(name -> name.takenAt().isBefore(end))
-            .max(Comparator.comparing(ArchiveName::takenAt).thenComparing(ArchiveName.BY_AGE));
+            .max(Comparator.comparing(BackupName::takenAt).thenComparing(BackupName.BY_AGE));
     newest = latest.map(BackupSchedule::stored).orElse(null);
-    observer.found(latest.map(ArchiveName::takenAt), archives.size());
+    observer.found(latest.map(BackupName::takenAt), archives.size());
     return latest
-        .map(ArchiveName::takenAt)
+        .map(BackupName::takenAt)
         .map(taken -> taken.plus(every))
         .orElse(since)
         .plus(grace);
@@ -197,7 +197,7 @@ public final class BackupSchedule implements Backups {
         observer.refused(why);
       }
       case StoreBackups.Result.Unneeded _ -> {}
-      case StoreBackups.Result.Kept(ArchiveName name, long bytes) -> {
+      case StoreBackups.Result.Kept(BackupName name, long bytes) -> {
         newest = stored(name);
         failure = null;
         observer.kept(name.text(), bytes, Duration.between(start, clock.instant()));

@@ -4,7 +4,7 @@ import io.raftkv.application.api.BackupReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.port.BackupFormat;
-import io.raftkv.application.port.BackupPlace;
+import io.raftkv.application.port.BackupStore;
 import io.raftkv.application.port.MalformedBytesException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -28,10 +28,10 @@ import java.util.function.LongConsumer;
  * backups are listed, counted and removed. Not thread-safe.
  */
 public final class StoreBackups {
-  private final BackupPlace place;
+  private final BackupStore place;
   private final BackupFormat format;
   private final Snapshots snapshots;
-  private final KeepRule rule;
+  private final RetentionPolicy rule;
   private final InstantSource clock;
   private final StoreIdentity identity;
   private final SecureRandom random = new SecureRandom();
@@ -45,7 +45,7 @@ public final class StoreBackups {
   /** The result of an attempt to take a backup. */
   public sealed interface Result {
     /** The backup is in its place, and was read back unchanged. */
-    record Kept(ArchiveName name, long bytes) implements Result {}
+    record Kept(BackupName name, long bytes) implements Result {}
 
     /** No backup was taken, and the others are unchanged. The text says why in a few words. */
     record Refused(String why) implements Result {}
@@ -68,10 +68,10 @@ public final class StoreBackups {
 
   /** Creates the backups of the store with this identity in this place. */
   public StoreBackups(
-      BackupPlace place,
+      BackupStore place,
       BackupFormat format,
       Snapshots snapshots,
-      KeepRule rule,
+      RetentionPolicy rule,
       InstantSource clock,
       StoreIdentity identity) {
     this.place = place;
@@ -83,7 +83,7 @@ public final class StoreBackups {
   }
 
   /** Returns the store's backups, without those that failed. Blocks. */
-  public List<ArchiveName> list() throws IOException {
+  public List<BackupName> list() throws IOException {
     Optional<String> own = identity.name();
     Set<String> names = new HashSet<>();
     place.list().forEach(stored -> names.add(stored.name()));
@@ -98,7 +98,7 @@ public final class StoreBackups {
       }
     }
     return names.stream()
-        .map(ArchiveName::parse)
+        .map(BackupName::parse)
         .flatMap(Optional::stream)
         .filter(name -> own.equals(Optional.of(name.store())))
         .toList();
@@ -133,8 +133,8 @@ public final class StoreBackups {
       case BackupReply.Failed(String reason) -> new Result.Refused(reason);
       case BackupReply.Opened(var snapshot, InputStream contents, Refusal doubt) -> {
         String mark = HexFormat.of().toHexDigits((short) random.nextInt());
-        ArchiveName name =
-            new ArchiveName(
+        BackupName name =
+            new BackupName(
                 identity.name().orElseThrow(),
                 now,
                 snapshot.revision(),
@@ -230,14 +230,14 @@ public final class StoreBackups {
    * hold more than the new one are left alone. Another node has taken them meanwhile, or they are
    * all that is left of data that the store has lost. Blocks.
    */
-  public Cleared removeObsolete(ArchiveName taken) throws IOException {
-    List<ArchiveName> archives = list();
-    List<ArchiveName> obsolete =
+  public Cleared removeObsolete(BackupName taken) throws IOException {
+    List<BackupName> archives = list();
+    List<BackupName> obsolete =
         rule.obsolete(
             archives.stream()
-                .filter(archive -> ArchiveName.BY_AGE.compare(archive, taken) <= 0)
+                .filter(archive -> BackupName.BY_AGE.compare(archive, taken) <= 0)
                 .toList());
-    for (ArchiveName archive : obsolete) {
+    for (BackupName archive : obsolete) {
       place.remove(archive.text());
     }
     return new Cleared(obsolete.size(), (int) archives.stream().filter(taken::contradicts).count());

@@ -37,7 +37,7 @@ public final class StoreIdentity {
   }
 
   /**
-   * Returns the first digits of the identity, for an {@link ArchiveName}; empty if there is no
+   * Returns the first digits of the identity, for an {@link BackupName}; empty if there is no
    * identity yet.
    */
   Optional<String> name() {
@@ -65,7 +65,7 @@ public final class StoreIdentity {
     while (drawn == Command.NO_STORE_ID) {
       drawn = random.nextLong();
     }
-    return switch (store.apply(new Command.NameStore(drawn)).join()) {
+    return switch (store.apply(new Command.SetStoreId(drawn)).join()) {
       case WriteReply.Applied _ -> null;
       case WriteReply.Denied(var why) -> NO_IDENTITY + why;
       case WriteReply.Refused(var why) -> NO_IDENTITY + why;

@@ -6,7 +6,7 @@ import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.Watches;
 import io.raftkv.application.problem.Problem;
-import io.raftkv.application.rooted.Root;
+import io.raftkv.application.rooted.Namespace;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Rights;
 import io.raftkv.domain.key.KeyRange;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The answer of the {@link Entrance} to a request. An API only translates it. */
+/** The answer of the {@link AdmissionControl} to a request. An API only translates it. */
 public sealed interface Admission {
   /** The request is refused. */
   record Refused(Problem why) implements Admission {}
@@ -31,7 +31,7 @@ public sealed interface Admission {
 
   /** The request may continue. Gives access to what the caller may reach. Thread-safe. */
   final class Granted implements Admission {
-    private final Entrance entrance;
+    private final AdmissionControl entrance;
     private final Caller caller;
     private final Action action;
     private final String name;
@@ -42,7 +42,7 @@ public sealed interface Admission {
      *
      * @param judged whether the caller's rights were checked
      */
-    Granted(Entrance entrance, Caller caller, Action action, String name, boolean judged) {
+    Granted(AdmissionControl entrance, Caller caller, Action action, String name, boolean judged) {
       this.entrance = entrance;
       this.caller = caller;
       this.action = action;
@@ -82,17 +82,17 @@ public sealed interface Admission {
 
     /** Returns what the caller may do, in terms of the keys of its {@link #store}. */
     public Rights rights() {
-      return Root.of(caller.root()).toCaller(caller.rights());
+      return Namespace.of(caller.root()).toCaller(caller.rights());
     }
 
     /** Returns where the caller's keys are now. */
-    public Tenancy tenancy() {
-      return new Tenancy(caller, entrance.access().shards());
+    public CallerShards tenancy() {
+      return new CallerShards(caller, entrance.access().shards());
     }
 
     /** Returns the filter for the figures about the store and the cluster. */
-    public VisibleFigures figures() {
-      return new VisibleFigures(tenancy(), entrance.access());
+    public StatusFilter figures() {
+      return new StatusFilter(tenancy(), entrance.access());
     }
 
     /**
@@ -110,7 +110,7 @@ public sealed interface Admission {
       Rights all = caller.rights();
       Rights within =
           new Rights(all.role(), KeyRanges.of(all.readable().intersect(range)), KeyRanges.NONE);
-      return Root.of(caller.root()).toCaller(within).readable().parts();
+      return Namespace.of(caller.root()).toCaller(within).readable().parts();
     }
 
     /** Returns the key-value store as the caller may see it. */

@@ -24,8 +24,8 @@ public final class ConnectionLimit {
   private final LongSupplier nanoTime;
 
   // All guarded by this. The oldest come first.
-  private final Set<Place> silent = new LinkedHashSet<>();
-  private final Set<Place> spares = new LinkedHashSet<>();
+  private final Set<Slot> silent = new LinkedHashSet<>();
+  private final Set<Slot> spares = new LinkedHashSet<>();
   private int regularOpen;
   private long crowded;
   private int plainOpen;
@@ -47,14 +47,14 @@ public final class ConnectionLimit {
   }
 
   /** The place of one open connection. */
-  public final class Place {
+  public final class Slot {
     private final Runnable close;
     private final boolean isSpare;
     private final long sinceNanos = nanoTime.getAsLong();
     private boolean left; // guarded by the limit
     private boolean isPlain; // guarded by the limit
 
-    private Place(Runnable close, boolean isSpare) {
+    private Slot(Runnable close, boolean isSpare) {
       this.close = close;
       this.isSpare = isSpare;
     }
@@ -111,9 +111,9 @@ public final class ConnectionLimit {
    * @param close closes the new connection, once, on the thread of a later call
    * @return null if there is no place: the connection is to be closed
    */
-  public @Nullable Place admit(Runnable close) {
-    Place evicted = null;
-    Place admitted;
+  public @Nullable Slot admit(Runnable close) {
+    Slot evicted = null;
+    Slot admitted;
     synchronized (this) {
       if (regularOpen >= max) {
         crowded++;
@@ -128,7 +128,7 @@ public final class ConnectionLimit {
       if (evicted != null) {
         evicted.leave();
       }
-      admitted = new Place(close, regularOpen >= max);
+      admitted = new Slot(close, regularOpen >= max);
       if (admitted.isSpare) {
         spares.add(admitted);
       } else {
@@ -142,12 +142,12 @@ public final class ConnectionLimit {
     return admitted;
   }
 
-  private @Nullable Place oldest(Set<Place> places, long leastNanos) {
-    Iterator<Place> byAge = places.iterator();
+  private @Nullable Slot oldest(Set<Slot> places, long leastNanos) {
+    Iterator<Slot> byAge = places.iterator();
     if (!byAge.hasNext()) {
       return null;
     }
-    Place first = byAge.next();
+    Slot first = byAge.next();
     return nanoTime.getAsLong() - first.sinceNanos >= leastNanos ? first : null;
   }
 
@@ -166,7 +166,7 @@ public final class ConnectionLimit {
     return crowded;
   }
 
-  /** Returns how many open connections are {@linkplain Place#markPlain plain}. */
+  /** Returns how many open connections are {@linkplain Slot#markPlain plain}. */
   public synchronized int plainOpen() {
     return plainOpen;
   }

@@ -1,11 +1,11 @@
 package io.raftkv.application.edge;
 
 import io.raftkv.application.api.ResumeToken;
-import io.raftkv.application.api.ResumeToken.Departure;
-import io.raftkv.application.api.ResumeToken.Mark;
+import io.raftkv.application.api.ResumeToken.PendingTransfer;
+import io.raftkv.application.api.ResumeToken.ShardPosition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.RangeTransfer;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -36,9 +36,9 @@ public final class ResumeTokens {
     ByteBuffer out =
         ByteBuffer.allocate(30 * (1 + token.marks().size() + token.departures().size()));
     put(out, token.marks().size());
-    Mark last = new Mark(0, 0, 0);
-    for (Mark mark :
-        token.marks().stream().sorted(Comparator.comparingLong(Mark::shard)).toList()) {
+    ShardPosition last = new ShardPosition(0, 0, 0);
+    for (ShardPosition mark :
+        token.marks().stream().sorted(Comparator.comparingLong(ShardPosition::shard)).toList()) {
       put(out, 2 * (mark.shard() - last.shard()) + (mark.told() > 0 ? 1 : 0));
       put(out, mark.revision() - last.revision());
       if (mark.told() > 0) {
@@ -47,7 +47,7 @@ public final class ResumeTokens {
       last = mark;
     }
     put(out, token.departures().size());
-    for (Departure departure : token.departures()) {
+    for (PendingTransfer departure : token.departures()) {
       put(out, departure.move().shard());
       put(out, departure.move().back() ? 1 : 0);
       put(out, departure.revision());
@@ -74,13 +74,13 @@ public final class ResumeTokens {
     }
   }
 
-  private static List<Mark> marks(ByteBuffer in) {
-    List<Mark> marks = new ArrayList<>();
-    Mark last = new Mark(0, 0, 0);
+  private static List<ShardPosition> marks(ByteBuffer in) {
+    List<ShardPosition> marks = new ArrayList<>();
+    ShardPosition last = new ShardPosition(0, 0, 0);
     for (long left = upTo(COUNT_MAX, get(in)); left > 0; left--) {
       long step = upTo(NUMBER_MAX, get(in));
       last =
-          new Mark(
+          new ShardPosition(
               upTo(NUMBER_MAX, last.shard() + step / 2),
               upTo(NUMBER_MAX, last.revision() + get(in)),
               step % 2 == 0 ? 0 : (int) upTo(Integer.MAX_VALUE, get(in)));
@@ -89,11 +89,12 @@ public final class ResumeTokens {
     return marks;
   }
 
-  private static List<Departure> departures(ByteBuffer in) {
-    List<Departure> departures = new ArrayList<>();
+  private static List<PendingTransfer> departures(ByteBuffer in) {
+    List<PendingTransfer> departures = new ArrayList<>();
     for (long left = upTo(COUNT_MAX, get(in)); left > 0; left--) {
       departures.add(
-          new Departure(new Move(get(in), upTo(1, get(in)) == 1), upTo(NUMBER_MAX, get(in))));
+          new PendingTransfer(
+              new RangeTransfer(get(in), upTo(1, get(in)) == 1), upTo(NUMBER_MAX, get(in))));
     }
     return departures;
   }

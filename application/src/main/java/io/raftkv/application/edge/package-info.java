@@ -1,6 +1,6 @@
 /**
  * Code that all APIs share. {@link io.raftkv.application.edge.UseCases} is what they serve, and
- * every request passes the {@link io.raftkv.application.edge.Entrance}. The rest converts
+ * every request passes the {@link io.raftkv.application.edge.AdmissionControl}. The rest converts
  * addresses, request ids, cursors and names.
  */
 @org.jspecify.annotations.NullMarked

@@ -6,20 +6,20 @@ import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.application.port.Replication;
-import io.raftkv.application.service.Expiry;
 import io.raftkv.application.service.GroupCommit;
-import io.raftkv.application.service.LeaseClock;
+import io.raftkv.application.service.LeaseExpirer;
 import io.raftkv.application.service.LogSnapshots;
 import io.raftkv.application.service.ReadGate;
 import io.raftkv.application.service.RecentBarrier;
 import io.raftkv.application.service.ReplicatedStore;
-import io.raftkv.application.watch.Publication;
+import io.raftkv.application.service.TtlSweeper;
+import io.raftkv.application.watch.ChangePublisher;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.ScheduledExecutorService;
@@ -38,8 +38,8 @@ public final class Group {
   private final ReadGate readGate;
   private final RecentBarrier recentBarrier;
   private final ReplicatedStore store;
-  private final LeaseClock leaseClock;
-  private final Expiry expiry;
+  private final LeaseExpirer leaseClock;
+  private final TtlSweeper expiry;
   private final Snapshots snapshots;
   private final WatchHub watches;
   private volatile ReplicatedState state;
@@ -54,12 +54,12 @@ public final class Group {
    */
   public Group(
       GroupOptions options,
-      Function<Supplier<View>, Replication> replication,
+      Function<Supplier<AppliedState>, Replication> replication,
       PointReadCache cache,
       InstantSource clock,
       ScheduledExecutorService watching,
       WatchObserver observer) {
-    Publication publication = new Publication(cache);
+    ChangePublisher publication = new ChangePublisher(cache);
     stateMachine = new StateMachine(options.retention(), publication);
     state = ReplicatedState.of(stateMachine);
     this.replication = replication.apply(stateMachine::view);
@@ -67,7 +67,7 @@ public final class Group {
     readGate = new ReadGate(this.replication.barrier());
     recentBarrier = new RecentBarrier(readGate, System::nanoTime);
     leaseClock =
-        new LeaseClock(
+        new LeaseExpirer(
             stateMachine, this.replication.leaderTerm(), commit::submit, System::nanoTime);
     publication.onLeases(leaseClock);
     store =
@@ -80,7 +80,7 @@ public final class Group {
             options.quotaBytes(),
             this.replication.leaseTimes(leaseClock));
     expiry =
-        new Expiry(
+        new TtlSweeper(
             stateMachine,
             commit,
             this.replication.clock(),
@@ -167,12 +167,12 @@ public final class Group {
   }
 
   /** Returns the clock of the leases. */
-  public LeaseClock leaseClock() {
+  public LeaseExpirer leaseClock() {
     return leaseClock;
   }
 
   /** Returns the removal of expired keys. */
-  public Expiry expiry() {
+  public TtlSweeper expiry() {
     return expiry;
   }
 

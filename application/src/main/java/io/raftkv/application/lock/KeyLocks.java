@@ -12,12 +12,12 @@ import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Watches;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.lock.QueueReader.Reading;
+import io.raftkv.application.lock.LockQueueReader.Reading;
 import io.raftkv.domain.access.Denial;
-import io.raftkv.domain.command.Branches.Condition;
-import io.raftkv.domain.command.Branches.Write;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Comparison.Relation;
+import io.raftkv.domain.command.TxnTree.Condition;
+import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -47,7 +47,7 @@ public final class KeyLocks implements Locks {
 
   /** Returns the range in which the contenders' keys are. */
   public static KeyRange range(Key name) {
-    return KeyRange.prefix(QueueReader.prefix(name));
+    return KeyRange.prefix(LockQueueReader.prefix(name));
   }
 
   @Override
@@ -62,7 +62,7 @@ public final class KeyLocks implements Locks {
    */
   @Override
   public CompletableFuture<LockReply<Boolean>> release(Key name, long lease, long token) {
-    Key key = QueueReader.key(name, lease);
+    Key key = LockQueueReader.key(name, lease);
     if (token != ANY_TOKEN) {
       return remove(key, token);
     }
@@ -104,7 +104,7 @@ public final class KeyLocks implements Locks {
 
   @Override
   public CompletableFuture<LockReply<Queue>> show(Key name) {
-    QueueReader reader = new QueueReader(store, name);
+    LockQueueReader reader = new LockQueueReader(store, name);
     return reader
         .read()
         .thenApply(
@@ -135,7 +135,7 @@ public final class KeyLocks implements Locks {
 
   @Override
   public Pending<Queue> awaitChange(Key name, long seen, Duration wait) {
-    return new ChangeWait(store, watches, timer, name, seen, wait).begin();
+    return new LeaderChangeWaiter(store, watches, timer, name, seen, wait).begin();
   }
 
   @Override

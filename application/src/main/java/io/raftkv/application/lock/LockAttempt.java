@@ -16,15 +16,15 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watches;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.lock.QueueReader.Reading;
-import io.raftkv.domain.command.Branches.Condition;
-import io.raftkv.domain.command.Branches.Lifetime;
-import io.raftkv.domain.command.Branches.Write;
+import io.raftkv.application.lock.LockQueueReader.Reading;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Comparison.Relation;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.TxnTree.Condition;
+import io.raftkv.domain.command.TxnTree.Lifetime;
+import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyChange.Kind;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * not created the key, it removes it only behind another contender: its write may have been held
  * up, while a later request with this lease got the lock.
  */
-final class LockAttempt extends QueueWait<Acquired> {
+final class LockAttempt extends LockQueueWaiter<Acquired> {
   private static final Set<Kind> REMOVALS = Set.of(Kind.DELETE, Kind.EXPIRE);
 
   /** The number of times that a write with an unknown outcome is repeated, and a removal. */
@@ -65,7 +65,7 @@ final class LockAttempt extends QueueWait<Acquired> {
   }
 
   private Key key() {
-    return QueueReader.key(request.name(), lease);
+    return LockQueueReader.key(request.name(), lease);
   }
 
   @Override

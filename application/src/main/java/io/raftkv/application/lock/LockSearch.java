@@ -86,11 +86,11 @@ final class LockSearch {
     while (keys.hasNext()) {
       KeyEntry entry = keys.next();
       scannedKeys++;
-      Key name = QueueReader.nameOf(entry);
+      Key name = LockQueueReader.nameOf(entry);
       boolean isNew = name != null && name.startsWith(prefix) && !names.contains(name);
       if (name != null && isNew && isFull()) {
         // The next page begins before the whole queue, whose contenders may change until then.
-        Key start = Key.wrap(QueueReader.prefix(name));
+        Key start = Key.wrap(LockQueueReader.prefix(name));
         return end(position != null && position.compareTo(start) > 0 ? position : start);
       }
       position = entry.key();

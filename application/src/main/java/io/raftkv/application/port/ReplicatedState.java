@@ -2,10 +2,10 @@ package io.raftkv.application.port;
 
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateLoader;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.util.List;
 
 /**
@@ -18,7 +18,7 @@ public interface ReplicatedState {
   List<Outcome> apply(LogEntry entry);
 
   /** Returns how far the state has come. */
-  View view();
+  AppliedState view();
 
   /**
    * Returns the format of batches that ordinary writes need in this state. The log has such a batch
@@ -41,7 +41,7 @@ public interface ReplicatedState {
   StateLoader loader();
 
   /** Replaces this state by the loaded one, as if all entries up to the view had been applied. */
-  void install(StateLoader loaded, View view);
+  void install(StateLoader loaded, AppliedState view);
 
   /** Returns the state of a state machine, whose calls run one at a time. */
   static ReplicatedState of(StateMachine machine) {
@@ -58,7 +58,7 @@ public interface ReplicatedState {
       }
 
       @Override
-      public View view() {
+      public AppliedState view() {
         return machine.view();
       }
 
@@ -88,7 +88,7 @@ public interface ReplicatedState {
       }
 
       @Override
-      public synchronized void install(StateLoader loaded, View view) {
+      public synchronized void install(StateLoader loaded, AppliedState view) {
         machine.install(loaded, view);
       }
     };

@@ -32,7 +32,7 @@ public interface Replication {
    *
    * @param own answers while this node leads
    */
-  LeaseTimes leaseTimes(LeaseTimes own);
+  LeaseRenewer leaseTimes(LeaseRenewer own);
 
   /** Returns the members, as operators see them. */
   Cluster cluster();

@@ -1,8 +1,8 @@
 package io.raftkv.application.port;
 
 import io.raftkv.application.api.SnapshotReply;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateLoader;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ public interface SnapshotStore {
      *
      * @param view the view of the loaded state; null if there is no snapshot
      */
-    record Loaded(@Nullable View view) implements Opened {}
+    record Loaded(@Nullable AppliedState view) implements Opened {}
 
     /**
      * The snapshots cannot be used, and nothing was changed. The reason says in one line why, and
@@ -50,7 +50,7 @@ public interface SnapshotStore {
    *
    * @param log the log from which the state gets the history before the snapshot
    */
-  Opened open(ReplicatedState state, EarlierEntries log, Listener listener) throws IOException;
+  Opened open(ReplicatedState state, LogPrefix log, Listener listener) throws IOException;
 
   /**
    * Notes that so many writes were applied, which take so many bytes in the log. The store may take
@@ -62,7 +62,7 @@ public interface SnapshotStore {
   void request(CompletableFuture<SnapshotReply> reply);
 
   /** Returns the view of the newest durable snapshot, or null if there is none. */
-  @Nullable View newest();
+  @Nullable AppliedState newest();
 
   /** Returns the last entry in the older snapshot, as {@link Listener#taken} reports it. */
   long oldest();
@@ -82,14 +82,14 @@ public interface SnapshotStore {
    * @throws MalformedBytesException if the snapshot is damaged or incomplete; the temporary file is
    *     removed
    */
-  View adopt(InputStream from) throws IOException, MalformedBytesException;
+  AppliedState adopt(InputStream from) throws IOException, MalformedBytesException;
 
   /**
    * Loads the newest snapshot, to be installed. Blocks.
    *
    * @throws MalformedBytesException if the snapshot is damaged
    */
-  View load(StateLoader into) throws IOException, MalformedBytesException;
+  AppliedState load(StateLoader into) throws IOException, MalformedBytesException;
 
   /** Releases the data folder. Blocks. Idempotent. */
   void close() throws IOException;

@@ -76,7 +76,7 @@ public final class Problems {
 
   /** Returns the problem of a caller who may not do what it asks for. */
   public static Problem of(Denial why) {
-    String reason = Reasons.of(why);
+    String reason = DenialMessages.of(why);
     return switch (why) {
       case NO_CREDENTIAL, NO_USER, USER_DISABLED, NO_KEY, KEY_EXPIRED, TOKEN_REVOKED ->
           unauthenticated(reason);
@@ -330,7 +330,7 @@ public final class Problems {
               "a lease with this id exists; choose another id, or leave it out");
       case Outcome.AlreadyCompacted(long floor) -> compacted(floor);
       case Outcome.RevisionNotReached(long storeRevision) -> futureRevision(storeRevision);
-      case Outcome.Elsewhere _ -> of(Refusal.MOVED);
+      case Outcome.WrongShard _ -> of(Refusal.MOVED);
       case Outcome.TooManyKeys _ ->
           new Problem(
               Kind.TOO_LARGE,
@@ -338,14 +338,14 @@ public final class Problems {
               "the request concerns more keys than one step may, or reads more than a response may"
                   + " hold; use smaller ranges or fewer keys");
       case Outcome.Written _,
-          Outcome.ShardStepDone _,
-          Outcome.ShardStepRefused _,
+          Outcome.ShardCommandApplied _,
+          Outcome.ShardCommandRejected _,
           Outcome.Deleted _,
           Outcome.BatchApplied _,
           Outcome.TxnApplied _,
           Outcome.DeadlineSet _,
           Outcome.Expired _,
-          Outcome.StoreNamed _,
+          Outcome.StoreIdSet _,
           Outcome.AccessChanged _,
           Outcome.AccessRefused _,
           Outcome.Denied _,

@@ -248,7 +248,7 @@ public final class GroupCommit {
       case AppendReply.Applied applied ->
           switch (applied.outcomes().get(position)) {
             case Outcome.Denied(Denial why) -> new WriteReply.Denied(why);
-            case Outcome.Elsewhere _ -> new WriteReply.Refused(Refusal.MOVED);
+            case Outcome.WrongShard _ -> new WriteReply.Refused(Refusal.MOVED);
             case Outcome outcome -> new WriteReply.Applied(outcome);
           };
       case AppendReply.Refused refused -> new WriteReply.Refused(refused.why());

@@ -3,18 +3,18 @@ package io.raftkv.application.service;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.domain.access.AccessDirectory;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.ChangeHistory;
 import io.raftkv.domain.state.Changes;
-import io.raftkv.domain.state.Footprint;
 import io.raftkv.domain.state.KeyChange;
+import io.raftkv.domain.state.MemoryEstimate;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -89,7 +89,7 @@ final class HistoryThrottle {
 
   /** Makes the proposal of a command at once, later, or not at all. Does not block. */
   CompletableFuture<WriteReply> submit(
-      @Nullable Authority sender,
+      @Nullable AuthContext sender,
       Command command,
       Supplier<CompletableFuture<WriteReply>> proposal) {
     Key root = sender == null ? null : state.directory().rootOf(sender.actor().userId());
@@ -113,7 +113,7 @@ final class HistoryThrottle {
       Duration delay, Supplier<CompletableFuture<WriteReply>> proposal) {
     long attempt = state.territory().attempt();
     CompletableFuture<?> due = new CompletableFuture<>();
-    LeaseQuestions.runLater(delay, () -> due.complete(null));
+    LeaseRenewalBatcher.runLater(delay, () -> due.complete(null));
     return due.thenCompose(_ -> readGate.whenReadable(ReadConsistency.LINEARIZABLE))
         .thenCompose(
             reached -> {
@@ -129,14 +129,14 @@ final class HistoryThrottle {
 
   /** Returns the permit for a command of the root; null if the delay would be too long. */
   private synchronized @Nullable Permit permit(Key root, Command command) {
-    long bytes = Footprint.mostAdded(command);
+    long bytes = MemoryEstimate.mostAdded(command);
     boolean writesKeys =
         command instanceof Command.SetDeadline
             || (bytes > 0 && !(command instanceof Command.GrantLease));
     if (!writesKeys) {
       return Permit.FREE; // a root can always delete
     }
-    View view = state.view();
+    AppliedState view = state.view();
     long now = clock.millis(); // the replicated time stands still after a clock was set back
     double rate =
         Math.max(LEAST_BYTES_PER_MILLI, (double) state.history().limitBytes() / TURNOVER_MILLIS);
@@ -166,7 +166,7 @@ final class HistoryThrottle {
   }
 
   private void listRoots() {
-    AccessDirectory directory = state.directory();
+    AuthState directory = state.directory();
     if (directoryRevision != directory.revision()) {
       directoryRevision = directory.revision();
       NavigableMap<Key, Bucket> before = buckets;
@@ -180,7 +180,7 @@ final class HistoryThrottle {
     }
   }
 
-  private void readHistory(View view, long now, double rate) {
+  private void readHistory(AppliedState view, long now, double rate) {
     long newest = view.revision();
     long behind = Math.max(0, view.clockMillis() - now); // of this node's clock
     ChangeHistory history = state.history();
@@ -227,7 +227,7 @@ final class HistoryThrottle {
     long bytes = 0;
     for (Command.Change change : changes) {
       Command.Change before = last.put(change.key(), change);
-      bytes += before == null ? 0 : Footprint.mostAdded(before);
+      bytes += before == null ? 0 : MemoryEstimate.mostAdded(before);
     }
     return bytes;
   }

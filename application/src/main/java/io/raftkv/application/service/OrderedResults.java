@@ -1,14 +1,14 @@
 package io.raftkv.application.service;
 
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTransaction.Operation;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.OrderedTxnReply.Chosen;
 import io.raftkv.application.api.OrderedTxnReply.Result;
-import io.raftkv.domain.command.Branches.Write;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -70,7 +70,7 @@ final class OrderedResults {
       long reads = Math.max(1, transaction.reads().count());
       long bytes = transaction.readBytes();
       return new Limits(
-          Math.max(bytes, bytes + growthBytes), bytes / reads, AnswerBudget.KEYS_MAX / reads);
+          Math.max(bytes, bytes + growthBytes), bytes / reads, ResponseBudget.KEYS_MAX / reads);
     }
   }
 
@@ -214,7 +214,7 @@ final class OrderedResults {
   }
 
   private boolean isTooLarge() {
-    return (bytes > limits.bytes() && values > 1) || values > AnswerBudget.KEYS_MAX;
+    return (bytes > limits.bytes() && values > 1) || values > ResponseBudget.KEYS_MAX;
   }
 
   private Chosen chosen(OrderedTransaction transaction) {

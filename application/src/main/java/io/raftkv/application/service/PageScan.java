@@ -5,11 +5,11 @@ import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.KeyCounter;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,7 +27,7 @@ final class PageScan {
   /** Reads the page. Needs no lock, and no write waits for it. */
   static PageReply run(StateMachine stateMachine, PageQuery query) {
     while (true) {
-      View view = stateMachine.view();
+      AppliedState view = stateMachine.view();
       KeyCounter counter = stateMachine.counter(); // read after the view: an install may replace it
       KeySpace keySpace = counter.keySpace();
       long revision = query.revision() == 0 ? view.revision() : query.revision();

@@ -5,10 +5,10 @@ import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.domain.state.VersionedValue;
-import io.raftkv.domain.state.View;
 import org.jspecify.annotations.Nullable;
 
 /** Reads single keys from the state as it is now. Needs no lock, and no write waits for it. */
@@ -17,7 +17,7 @@ record PointReads(StateMachine stateMachine, PointReadCache cache) {
 
   ReadReply newest(Key key) {
     while (true) {
-      View view = stateMachine.view();
+      AppliedState view = stateMachine.view();
       KeySpace keySpace = stateMachine.keySpace(); // read after the view: an install may replace it
       VersionedValue newest = cache.get(key, keySpace::newest);
       VersionedValue versioned = newest == null ? null : newest.at(view.revision());
@@ -32,7 +32,7 @@ record PointReads(StateMachine stateMachine, PointReadCache cache) {
   }
 
   ReadReply versionAt(Key key, long revision) {
-    View view = stateMachine.view();
+    AppliedState view = stateMachine.view();
     KeySpace keySpace = stateMachine.keySpace();
     if (revision > view.revision()) {
       return stateMachine.territory().holds(key) ? new ReadFailure.NotYet(view.revision()) : MOVED;
@@ -46,7 +46,7 @@ record PointReads(StateMachine stateMachine, PointReadCache cache) {
     return revision < floor ? new ReadFailure.Compacted(floor) : replyOf(versioned, view);
   }
 
-  private static ReadReply replyOf(@Nullable VersionedValue versioned, View view) {
+  private static ReadReply replyOf(@Nullable VersionedValue versioned, AppliedState view) {
     return versioned == null || versioned.isTombstone()
         ? new ReadReply.NotFound(view.revision())
         : new ReadReply.Found(versioned, view.revision());

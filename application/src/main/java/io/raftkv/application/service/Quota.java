@@ -1,12 +1,12 @@
 package io.raftkv.application.service;
 
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.state.Footprint;
-import io.raftkv.domain.state.Retries;
+import io.raftkv.domain.state.DedupRules;
+import io.raftkv.domain.state.MemoryEstimate;
 import io.raftkv.domain.state.StateMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -50,20 +50,20 @@ final class Quota {
    */
   boolean hasRoomFor(Command command) {
     long room = room();
-    return Footprint.mostAdded(command) <= room
-        || Footprint.added(command, state.keySpace()) <= Math.max(0, room);
+    return MemoryEstimate.mostAdded(command) <= room
+        || MemoryEstimate.added(command, state.keySpace()) <= Math.max(0, room);
   }
 
   /**
    * Returns whether the store can remember one more request. A root that shares the group with
    * other users must leave room for theirs.
    */
-  boolean hasRoomForRequest(@Nullable Authority sender, RequestId id) {
+  boolean hasRoomForRequest(@Nullable AuthContext sender, RequestId id) {
     Key root = sender == null ? null : state.directory().rootOf(sender.actor().userId());
     return state.requestBytes() <= bytes / 2
         && (root == null
             || isAlone(root)
-            || state.leavesRoomForRequests(root, Retries.clientOf(sender, id), bytes / 2));
+            || state.leavesRoomForRequests(root, DedupRules.clientOf(sender, id), bytes / 2));
   }
 
   /** Returns whether the group serves no keys outside of the root. */

@@ -5,14 +5,14 @@ import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.state.ChosenPath;
 import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.StateMachine;
+import io.raftkv.domain.state.TxnPath;
 import io.raftkv.domain.state.VersionedValue;
 import java.util.HashMap;
 import java.util.List;
@@ -103,8 +103,8 @@ final class ReadPreview {
   private @Nullable OrderedTxnReply preview(OrderedTransaction transaction, int visitsAtMost) {
     long revision = state.view().revision();
     KeySpace keys = state.keySpace();
-    ChosenPath path =
-        ChosenPath.of(OrderedPlan.branches(transaction), keys, revision, visitsAtMost);
+    TxnPath path =
+        TxnPath.of(OrderedTxnValidator.branches(transaction), keys, revision, visitsAtMost);
     return path.hasTooManyKeys()
         ? null
         : OrderedResults.preview(
@@ -117,16 +117,15 @@ final class ReadPreview {
   private boolean readsTooMuch(Transaction transaction) {
     long revision = state.view().revision();
     KeySpace keys = state.keySpace();
-    List<Branches.Condition> conditions =
+    List<TxnTree.Condition> conditions =
         transaction.comparisons().stream()
             .map(
-                one ->
-                    new Branches.Condition(KeyRange.of(one.key()), one.relation(), one.operand()))
+                one -> new TxnTree.Condition(KeyRange.of(one.key()), one.relation(), one.operand()))
             .toList();
-    Branches choice = new Branches(conditions, List.of(), List.of());
+    TxnTree choice = new TxnTree(conditions, List.of(), List.of());
     List<Transaction.Operation> chosen =
         transaction.chosen(
-            ChosenPath.of(choice, keys, revision, Integer.MAX_VALUE).decisions().getFirst());
+            TxnPath.of(choice, keys, revision, Integer.MAX_VALUE).decisions().getFirst());
     Map<Key, Integer> sizes = new HashMap<>();
     for (Transaction.Operation operation : chosen) {
       if (operation instanceof Transaction.Operation.Write(Command.Change change)) {

@@ -5,12 +5,12 @@ import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.service.LeaseQuestions.Reply;
-import io.raftkv.domain.access.AccessDirectory;
+import io.raftkv.application.service.LeaseRenewalBatcher.Reply;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Actor;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.LeaseOwner;
@@ -40,9 +40,9 @@ final class ReplicatedLeases implements Leases {
 
   private final ReplicatedStore store;
   private final StateMachine machine;
-  private final LeaseQuestions questions;
+  private final LeaseRenewalBatcher questions;
   private final InstantSource clock;
-  private final @Nullable Authority authority;
+  private final @Nullable AuthContext authority;
   private final KeyRanges visible;
 
   /**
@@ -56,9 +56,9 @@ final class ReplicatedLeases implements Leases {
   ReplicatedLeases(
       ReplicatedStore store,
       StateMachine machine,
-      LeaseQuestions questions,
+      LeaseRenewalBatcher questions,
       InstantSource clock,
-      @Nullable Authority authority,
+      @Nullable AuthContext authority,
       KeyRanges visible) {
     this.store = store;
     this.machine = machine;
@@ -175,17 +175,17 @@ final class ReplicatedLeases implements Leases {
    * leader renews nothing if its directory is newer; then this node catches up and judges again.
    */
   private CompletableFuture<LeaseReply<Held>> renewIfAllowed(long id) {
-    AccessDirectory directory = machine.directory();
+    AuthState directory = machine.directory();
     long revision = directory.revision(); // read first: a concurrent change is judged again
     Denial denial = authority == null ? anonymous(directory) : denial(directory, authority.actor());
     return denial == null ? renew(id, revision) : failed(new WriteReply.Denied(denial));
   }
 
-  private static @Nullable Denial anonymous(AccessDirectory directory) {
+  private static @Nullable Denial anonymous(AuthState directory) {
     return directory.demandsCredentials() ? Denial.NO_CREDENTIAL : null;
   }
 
-  private @Nullable Denial denial(AccessDirectory directory, Actor asker) {
+  private @Nullable Denial denial(AuthState directory, Actor asker) {
     return switch (directory.resolve(asker, clock.millis())) {
       case Resolution.Rejected(Denial why) -> why;
       case Resolution.Known(Principal caller) ->
@@ -221,7 +221,7 @@ final class ReplicatedLeases implements Leases {
   }
 
   @Override
-  public CompletableFuture<LeaseReply<Shown>> show(long id, int keysAtMost) {
+  public CompletableFuture<LeaseReply<LeaseDetails>> show(long id, int keysAtMost) {
     return whenFresh(
         () -> {
           List<Key> keys = keysAtMost == 0 ? List.of() : keys(id, keysAtMost + 1L);
@@ -234,7 +234,7 @@ final class ReplicatedLeases implements Leases {
                   reply ->
                       switch (reply) {
                         case LeaseReply.Done<Held>(Held lease) ->
-                            new LeaseReply.Done<>(new Shown(lease, shown, hasMore));
+                            new LeaseReply.Done<>(new LeaseDetails(lease, shown, hasMore));
                         case LeaseReply.Failed<Held>(WriteReply why) ->
                             new LeaseReply.Failed<>(why);
                       });

@@ -18,12 +18,12 @@ import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.port.LeaseTimes;
+import io.raftkv.application.port.LeaseRenewer;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.trace.RequestTrace;
-import io.raftkv.application.visit.Sender;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.application.visit.RequestContext;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Outcome;
@@ -32,9 +32,9 @@ import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
-import io.raftkv.domain.state.Footprint;
+import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.state.MemoryEstimate;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -57,10 +57,10 @@ public final class ReplicatedStore implements KeyValueStore {
   private final Deadlines deadlines;
   private final Quota quota;
   private final HistoryThrottle throttle;
-  private final LeaseQuestions leaseQuestions;
+  private final LeaseRenewalBatcher leaseQuestions;
   private final RequestCounts counts;
   private final ReplicatedStore base; // this store, or the one that this store is a view of
-  private final @Nullable Authority authority;
+  private final @Nullable AuthContext authority;
   private final @Nullable RequestTrace trace;
   private final long nextAttempt; // as in Fence
 
@@ -76,15 +76,16 @@ public final class ReplicatedStore implements KeyValueStore {
       StateMachine stateMachine,
       PointReadCache cache,
       InstantSource clock) {
-    this(groupCommit, readGate, stateMachine, cache, clock, Long.MAX_VALUE, LeaseTimes.NONE);
+    this(groupCommit, readGate, stateMachine, cache, clock, Long.MAX_VALUE, LeaseRenewer.NONE);
   }
 
   /**
    * Creates a store that refuses every request until it is opened.
    *
-   * @param quotaBytes the memory that keys and remembered requests may use, as {@link Footprint}
-   *     counts it; writes in progress when the limit is reached are still applied. Requests may
-   *     take half of it; beyond that, the store takes only writes that it need not remember
+   * @param quotaBytes the memory that keys and remembered requests may use, as {@link
+   *     MemoryEstimate} counts it; writes in progress when the limit is reached are still applied.
+   *     Requests may take half of it; beyond that, the store takes only writes that it need not
+   *     remember
    * @param leaseTimes asks the leader about leases
    */
   public ReplicatedStore(
@@ -94,7 +95,7 @@ public final class ReplicatedStore implements KeyValueStore {
       PointReadCache cache,
       InstantSource clock,
       long quotaBytes,
-      LeaseTimes leaseTimes) {
+      LeaseRenewer leaseTimes) {
     this.groupCommit = groupCommit;
     this.readGate = readGate;
     this.stateMachine = stateMachine;
@@ -104,8 +105,8 @@ public final class ReplicatedStore implements KeyValueStore {
     this.quota = new Quota(stateMachine, quotaBytes);
     this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock);
     this.leaseQuestions =
-        new LeaseQuestions(
-            leaseTimes, groupCommit.deadline(), System::nanoTime, LeaseQuestions::runLater);
+        new LeaseRenewalBatcher(
+            leaseTimes, groupCommit.deadline(), System::nanoTime, LeaseRenewalBatcher::runLater);
     this.counts = new RequestCounts();
     this.base = this;
     this.authority = null;
@@ -115,7 +116,7 @@ public final class ReplicatedStore implements KeyValueStore {
 
   private ReplicatedStore(
       ReplicatedStore base,
-      @Nullable Authority authority,
+      @Nullable AuthContext authority,
       @Nullable RequestTrace trace,
       long nextAttempt) {
     this.groupCommit = base.groupCommit;
@@ -161,18 +162,18 @@ public final class ReplicatedStore implements KeyValueStore {
    * Returns a view of the store for one caller. Its writes carry the caller's authority and trace.
    */
   public ReplicatedStore forCaller(Caller caller) {
-    return forSender(Sender.of(caller));
+    return forSender(RequestContext.of(caller));
   }
 
   /** Works as {@link #forCaller}. */
-  public ReplicatedStore forSender(Sender sender) {
+  public ReplicatedStore forSender(RequestContext sender) {
     return sender.authority() == null && !sender.trace().isFromClient()
         ? base
         : new ReplicatedStore(base, sender.authority(), sender.trace(), Fence.ANY_ATTEMPT);
   }
 
   /** Works as {@link #forCaller}, for a sender that has chosen this group by a table of shards. */
-  public ReplicatedStore forSender(Sender sender, long nextAttempt) {
+  public ReplicatedStore forSender(RequestContext sender, long nextAttempt) {
     return new ReplicatedStore(base, sender.authority(), sender.trace(), nextAttempt);
   }
 
@@ -192,8 +193,8 @@ public final class ReplicatedStore implements KeyValueStore {
     if (!isOpen()) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.RECOVERING));
     }
-    Command once = id == null ? command : new Command.Once(id, command, fence);
-    Command sent = authority == null ? once : new Command.SentBy(authority, once);
+    Command once = id == null ? command : new Command.Idempotent(id, command, fence);
+    Command sent = authority == null ? once : new Command.Authenticated(authority, once);
 
     if (!quota.hasRoomFor(command)) {
       counts.refusedForRoom.increment();
@@ -232,7 +233,7 @@ public final class ReplicatedStore implements KeyValueStore {
             reached ->
                 reached.refusal() != null || stateMachine.territory().claims().isQuiet()
                     ? barrier
-                    : new ClaimWait(stateMachine, ranges, groupCommit.deadline()).begin());
+                    : new IntentWait(stateMachine, ranges, groupCommit.deadline()).begin());
   }
 
   @Override
@@ -262,12 +263,12 @@ public final class ReplicatedStore implements KeyValueStore {
   @Override
   public CompletableFuture<OrderedTxnReply> txn(
       OrderedTransaction transaction, @Nullable RequestId id) {
-    OrderedTxnReply.Fault fault = OrderedPlan.fault(transaction);
+    OrderedTxnReply.Fault fault = OrderedTxnValidator.fault(transaction);
     if (fault != null) {
       return CompletableFuture.completedFuture(new OrderedTxnReply.Invalid(fault));
     }
     if (transaction.onlyReads()) {
-      return OrderedReads.reply(this, stateMachine, transaction);
+      return ReadOnlyTxn.reply(this, stateMachine, transaction);
     }
     return new TxnWrites(this, stateMachine, counts, authority, id).run(transaction);
   }
@@ -275,7 +276,7 @@ public final class ReplicatedStore implements KeyValueStore {
   @Override
   public CompletableFuture<RangeDeletionReply> deleteRange(
       RangeDeletion deletion, @Nullable RequestId id) {
-    return new RangeDeletions(
+    return new ChunkedDelete(
             deletion, command -> submitStep(command, id, deletion.partOf()), this::scan)
         .begin()
         .thenApply(counts::counted);
@@ -312,7 +313,7 @@ public final class ReplicatedStore implements KeyValueStore {
 
   @Override
   public CompletableFuture<WriteReply> leapAhead(long above) {
-    return submit(new Command.LeapAhead(above), null);
+    return submit(new Command.BumpRevision(above), null);
   }
 
   @Override
@@ -376,7 +377,7 @@ public final class ReplicatedStore implements KeyValueStore {
 
   /** Returns the counters since the start, and the current sizes. */
   public StoreStatistics statistics() {
-    View view = stateMachine.view();
+    AppliedState view = stateMachine.view();
     return new StoreStatistics(
         counts.gets.sum(),
         counts.puts.sum(),

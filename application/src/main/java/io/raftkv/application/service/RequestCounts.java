@@ -1,9 +1,9 @@
 package io.raftkv.application.service;
 
 import io.raftkv.application.api.RangeDeletionReply;
-import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.TxnTree;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
@@ -26,11 +26,11 @@ final class RequestCounts {
     }
   }
 
-  void add(Branches branches, Outcome.OrderedTxnApplied applied) {
+  void add(TxnTree branches, Outcome.OrderedTxnApplied applied) {
     Iterator<Long> effects = applied.effects().iterator();
-    for (Branches.Write write : branches.chosen(applied.path())) {
+    for (TxnTree.Write write : branches.chosen(applied.path())) {
       long effect = effects.next();
-      if (write instanceof Branches.Write.Delete) {
+      if (write instanceof TxnTree.Write.Delete) {
         deletes.add(effect);
       } else {
         puts.increment();

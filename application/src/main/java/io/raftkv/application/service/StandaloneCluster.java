@@ -3,11 +3,11 @@ package io.raftkv.application.service;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.Cluster.Election;
+import io.raftkv.application.api.Cluster.JoinRequest;
 import io.raftkv.application.api.Cluster.Member;
-import io.raftkv.application.api.Cluster.Newcomer;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeCondition;
-import io.raftkv.domain.state.View;
+import io.raftkv.domain.state.AppliedState;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,7 @@ public final class StandaloneCluster implements Cluster {
 
   private final String nodeId;
   private final String version;
-  private final Supplier<View> state;
+  private final Supplier<AppliedState> state;
   private final Supplier<@Nullable String> obstacle;
   private final Supplier<@Nullable NodeCondition> condition;
   private final long beganNanos = System.nanoTime();
@@ -46,7 +46,7 @@ public final class StandaloneCluster implements Cluster {
   public StandaloneCluster(
       String nodeId,
       String version,
-      Supplier<View> state,
+      Supplier<AppliedState> state,
       Supplier<@Nullable String> obstacle,
       Supplier<@Nullable NodeCondition> condition) {
     this.nodeId = nodeId;
@@ -73,7 +73,7 @@ public final class StandaloneCluster implements Cluster {
    */
   @Override
   public Leadership leadership() {
-    View view = state.get();
+    AppliedState view = state.get();
     long index = view.appliedIndex();
     return new Leadership(
         nodeId,
@@ -120,7 +120,7 @@ public final class StandaloneCluster implements Cluster {
   }
 
   @Override
-  public CompletableFuture<ChangeReply> join(Newcomer newcomer) {
+  public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
     return alone();
   }
 

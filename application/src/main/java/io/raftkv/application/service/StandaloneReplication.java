@@ -3,7 +3,7 @@ package io.raftkv.application.service;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.LeaderTerm;
-import io.raftkv.application.port.LeaseTimes;
+import io.raftkv.application.port.LeaseRenewer;
 import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.port.ReplicatedLog;
@@ -49,7 +49,7 @@ public final class StandaloneReplication implements Replication {
   }
 
   @Override
-  public LeaseTimes leaseTimes(LeaseTimes own) {
+  public LeaseRenewer leaseTimes(LeaseRenewer own) {
     return own;
   }
 

@@ -2,13 +2,13 @@ package io.raftkv.application.service;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.ReadBarrier;
-import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
-import io.raftkv.domain.command.KeyNeed;
+import io.raftkv.domain.command.KeyAccess;
+import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.state.KeySpace;
+import io.raftkv.domain.state.ShardOwnership;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.Territory;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -22,23 +22,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class TxnReads {
   private final StateMachine state;
-  private final Supplier<Stream<KeyNeed>> reads;
+  private final Supplier<Stream<KeyAccess>> reads;
   private final boolean areNamed;
   private volatile KeySpace.@Nullable Pin pin;
 
-  TxnReads(StateMachine state, Supplier<Stream<KeyNeed>> reads) {
+  TxnReads(StateMachine state, Supplier<Stream<KeyAccess>> reads) {
     this.state = state;
     this.reads = reads;
     this.areNamed = !state.territory().isUndivided();
   }
 
-  private Stream<Branches.Condition> conditions() {
-    return reads.get().map(read -> Branches.Condition.naming(read.range()));
+  private Stream<TxnTree.Condition> conditions() {
+    return reads.get().map(read -> TxnTree.Condition.naming(read.range()));
   }
 
-  Branches namedIn(Branches branches) {
+  TxnTree namedIn(TxnTree branches) {
     return areNamed
-        ? new Branches(
+        ? new TxnTree(
             Stream.concat(branches.conditions().stream(), conditions()).toList(),
             branches.then(),
             branches.otherwise())
@@ -55,7 +55,7 @@ final class TxnReads {
         : txn;
   }
 
-  private static Comparison ofOneKey(Branches.Condition condition) {
+  private static Comparison ofOneKey(TxnTree.Condition condition) {
     return new Comparison(
         Objects.requireNonNull(condition.range().soleKey()),
         condition.relation(),
@@ -90,11 +90,11 @@ final class TxnReads {
             || (reached.refusal() != Refusal.DIVERGED
                 && created > 0
                 && state.view().revision() >= created);
-    Territory territory = state.territory();
+    ShardOwnership territory = state.territory();
     boolean wereHere =
         areNamed
             || territory.isUndivided()
-            || territory.holds(reads.get().map(KeyNeed::range).toList());
+            || territory.holds(reads.get().map(KeyAccess::range).toList());
     return isApplied && wereHere ? state.keySpace() : null;
   }
 }

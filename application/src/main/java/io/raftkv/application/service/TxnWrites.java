@@ -5,12 +5,12 @@ import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.domain.access.Authority;
-import io.raftkv.domain.command.Branches;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
-import io.raftkv.domain.state.Retries;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.state.DedupRules;
 import io.raftkv.domain.state.StateMachine;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -20,14 +20,15 @@ record TxnWrites(
     ReplicatedStore store,
     StateMachine state,
     RequestCounts counts,
-    @Nullable Authority authority,
+    @Nullable AuthContext authority,
     @Nullable RequestId id) {
 
   private ReadPreview preview() {
     return new ReadPreview(
         store,
         state,
-        () -> id != null && state.recall(Retries.clientOf(authority, id), id.sequence()) != null);
+        () ->
+            id != null && state.recall(DedupRules.clientOf(authority, id), id.sequence()) != null);
   }
 
   CompletableFuture<TxnReply> run(Transaction transaction) {
@@ -80,7 +81,7 @@ record TxnWrites(
 
   private CompletableFuture<OrderedTxnReply> submit(
       OrderedTransaction transaction, TxnReads reads) {
-    Branches branches = reads.namedIn(OrderedPlan.branches(transaction));
+    TxnTree branches = reads.namedIn(OrderedTxnValidator.branches(transaction));
     return store
         .submit(new Command.OrderedTxn(branches, OrderedTransaction.KEYS_MAX), id)
         .thenCompose(

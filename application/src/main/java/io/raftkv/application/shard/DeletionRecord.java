@@ -3,36 +3,37 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
-import io.raftkv.domain.shard.ShardStep;
-import io.raftkv.domain.state.Retries;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.state.DedupRules;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The outcome of a complete {@link PartedDeletion}, which all groups with some of its keys remember
- * before the client gets it.
+ * The outcome of a complete {@link MultiShardDelete}, which all groups with some of its keys
+ * remember before the client gets it.
  *
  * <p>Another attempt may still be under way. If its table had other borders, its parts have ids
  * that no group knows, and would delete keys that the client writes next.
  */
 record DeletionRecord(
-    Delivery delivery, List<KeyRange> ranges, RequestId id, RangeDeletionReply.Done done) {
+    WriteRouter delivery, List<KeyRange> ranges, RequestId id, RangeDeletionReply.Done done) {
   private static final WriteReply DONE =
-      new WriteReply.Applied(new Outcome.ShardStepDone(0, false));
+      new WriteReply.Applied(new Outcome.ShardCommandApplied(0, false));
   private static final WriteReply MOVED = new WriteReply.Refused(Refusal.MOVED);
   private static final WriteReply UPGRADING = new WriteReply.Refused(Refusal.UPGRADING);
 
   /** Tells the groups, unless a node is too old for that. Returns the reply for the client. */
   CompletableFuture<RangeDeletionReply> spread() {
-    return new Patience(delivery.groups())
-        .repeat(() -> Route.of(ranges, delivery.groups()).thenCompose(this::along), MOVED::equals)
+    return new RetryBudget(delivery.groups())
+        .repeat(
+            () -> WriteRoute.of(ranges, delivery.groups()).thenCompose(this::along), MOVED::equals)
         .thenApply(
             reply ->
                 isDone(reply) || reply.equals(UPGRADING)
@@ -43,7 +44,7 @@ record DeletionRecord(
                             "a shard has not confirmed the end of the deletion; repeat it")));
   }
 
-  private CompletableFuture<WriteReply> along(Route route) {
+  private CompletableFuture<WriteReply> along(WriteRoute route) {
     if (route.refusal() != null) {
       return CompletableFuture.completedFuture(new WriteReply.Refused(route.refusal()));
     }
@@ -56,31 +57,32 @@ record DeletionRecord(
   }
 
   /** Tries a step of the same format in the first group, which knows the versions of all nodes. */
-  static CompletableFuture<WriteReply> checkVersions(ShardGroups groups) {
-    LocalPlace first = LocalPlace.first(groups);
+  static CompletableFuture<WriteReply> checkVersions(LocalReplicas groups) {
+    LocalShard first = LocalShard.first(groups);
     return first.group().stateMachine().territory().requiresFences()
         ? CompletableFuture.completedFuture(DONE)
-        : first.submit(new Command.ForShards(new ShardStep.RequireFences()));
+        : first.submit(new Command.ShardOp(new ShardCommand.RequireFences()));
   }
 
-  private CompletableFuture<WriteReply> tell(Route route) {
-    ClaimStep.Answer answer =
-        new ClaimStep.Answer(
-            Retries.clientOf(delivery.sender().authority(), id),
+  private CompletableFuture<WriteReply> tell(WriteRoute route) {
+    TwoPhaseCommand.RecordedOutcome answer =
+        new TwoPhaseCommand.RecordedOutcome(
+            DedupRules.clientOf(delivery.sender().authority(), id),
             id.sequence(),
             new Outcome.RangeDeleted(done.revision(), done.keys(), null));
     CompletableFuture<WriteReply> all = CompletableFuture.completedFuture(DONE);
     for (Map.Entry<Long, List<KeyRange>> holder : route.holders().entrySet()) {
       all =
           all.thenCombine(
-              Part.place(holder.getKey(), delivery.groups())
-                  .submit(new ClaimStep.Remember(KeyRanges.of(holder.getValue()), answer)),
+              ShardSpan.place(holder.getKey(), delivery.groups())
+                  .submit(
+                      new TwoPhaseCommand.RecordOutcome(KeyRanges.of(holder.getValue()), answer)),
               (one, other) -> isDone(one) ? other : one);
     }
     return all;
   }
 
   private static boolean isDone(WriteReply reply) {
-    return reply instanceof WriteReply.Applied(Outcome.ShardStepDone _);
+    return reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied _);
   }
 }

@@ -6,11 +6,11 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
-import io.raftkv.domain.shard.Arrival;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.TransferredKey;
 import io.raftkv.domain.state.Lease;
-import io.raftkv.domain.state.Loans;
+import io.raftkv.domain.state.LeaseShardIndex;
 import io.raftkv.domain.state.StateMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 public final class LeaseCopies {
   private static final int ENDED_AT_ONCE = 500;
 
-  private final ShardGroups groups;
+  private final LocalReplicas groups;
 
   /** Creates the copies of the groups of this node. */
-  public LeaseCopies(ShardGroups groups) {
+  public LeaseCopies(LocalReplicas groups) {
     this.groups = groups;
   }
 
@@ -41,7 +41,7 @@ public final class LeaseCopies {
    * @param failed returns the reply to a write that failed like this
    */
   <T> CompletableFuture<T> lend(
-      LocalPlace place,
+      LocalShard place,
       Stream<Long> leases,
       Supplier<CompletableFuture<T>> write,
       Function<WriteReply, T> failed) {
@@ -72,16 +72,16 @@ public final class LeaseCopies {
 
   /** Notes the loans in the first group, and returns the reply that prevents it, or null. */
   private CompletableFuture<@Nullable WriteReply> note(long shard, List<Long> leases) {
-    Loans loans = groups.first().stateMachine().territory().loans();
+    LeaseShardIndex loans = groups.first().stateMachine().territory().loans();
     return leases.stream().allMatch(id -> loans.of(id).contains(shard))
         ? CompletableFuture.completedFuture(null)
-        : submit(groups.first(), new ShardStep.Lend(shard, leases));
+        : submit(groups.first(), new ShardCommand.RegisterLeases(shard, leases));
   }
 
-  private static CompletableFuture<@Nullable WriteReply> submit(Group group, ShardStep step) {
+  private static CompletableFuture<@Nullable WriteReply> submit(Group group, ShardCommand step) {
     return group
         .commit()
-        .submit(new Command.ForShards(step))
+        .submit(new Command.ShardOp(step))
         .thenApply(reply -> reply instanceof WriteReply.Applied ? null : reply);
   }
 
@@ -99,7 +99,7 @@ public final class LeaseCopies {
         continue;
       }
       if (known == null || known.timeToLiveMillis() != lease.timeToLiveOfCopies()) {
-        ShardStep copy = new ShardStep.CopyLease(copyOf(lease));
+        ShardCommand copy = new ShardCommand.CopyLease(copyOf(lease));
         obstacle =
             obstacle.thenCompose(
                 before ->
@@ -132,13 +132,13 @@ public final class LeaseCopies {
             });
   }
 
-  static Arrival.LeaseCopy copyOf(Lease lease) {
-    return new Arrival.LeaseCopy(lease.id(), lease.timeToLiveOfCopies());
+  static TransferredKey.LeaseCopy copyOf(Lease lease) {
+    return new TransferredKey.LeaseCopy(lease.id(), lease.timeToLiveOfCopies());
   }
 
   /** Ends the copies whose leases have ended, in the groups that this node leads. */
   public void endOrphans() {
-    for (Shard shard : Part.live(groups)) {
+    for (Shard shard : ShardSpan.live(groups)) {
       Group group = groups.of(shard.id());
       if (group != null && group.replication().cluster().leadership().isLeader()) {
         var _ = end(group);
@@ -146,8 +146,8 @@ public final class LeaseCopies {
     }
   }
 
-  private List<Arrival.LeaseCopy> orphans(Group group) {
-    List<Arrival.LeaseCopy> orphans = new ArrayList<>();
+  private List<TransferredKey.LeaseCopy> orphans(Group group) {
+    List<TransferredKey.LeaseCopy> orphans = new ArrayList<>();
     // This node may not know yet of a lease that was granted later.
     long known = groups.first().stateMachine().view().appliedIndex();
     for (Lease copy : group.stateMachine().leases().after(0)) {
@@ -171,22 +171,22 @@ public final class LeaseCopies {
   }
 
   private CompletableFuture<?> end(Group group) {
-    List<Arrival.LeaseCopy> orphans = orphans(group);
+    List<TransferredKey.LeaseCopy> orphans = orphans(group);
     return orphans.isEmpty()
         ? CompletableFuture.completedFuture(null)
-        : group.commit().submit(new Command.ForShards(new ShardStep.EndCopies(orphans)));
+        : group.commit().submit(new Command.ShardOp(new ShardCommand.EndCopies(orphans)));
   }
 
   /** Returns the shards that may have keys of the lease; of any lease if the id is 0. */
-  List<Place> holders(long lease) {
+  List<ShardHandle> holders(long lease) {
     List<Long> lent = groups.first().stateMachine().territory().loans().of(lease);
-    return Part.live(groups).stream()
+    return ShardSpan.live(groups).stream()
         .filter(
             shard ->
                 lease == 0
                     ? shard.attempt() > 0
                     : lent.contains(shard.id()) || hasCopyHere(shard, lease))
-        .map(shard -> Part.own(shard, groups))
+        .map(shard -> ShardSpan.own(shard, groups))
         .toList();
   }
 
@@ -196,21 +196,21 @@ public final class LeaseCopies {
   }
 
   /** Ends the copies of one lease, and returns the number of keys that left with them. */
-  static CompletableFuture<Integer> end(Lease lease, List<Place> holders) {
+  static CompletableFuture<Integer> end(Lease lease, List<ShardHandle> holders) {
     CompletableFuture<Integer> keys = CompletableFuture.completedFuture(0);
-    for (Place place : holders) {
+    for (ShardHandle place : holders) {
       keys = keys.thenCombine(place.endCopy(copyOf(lease)), Integer::sum);
     }
     return keys;
   }
 
   /** Ends the copy that the group has, and returns the number of keys that left with it. */
-  static CompletableFuture<Integer> end(Group group, Arrival.LeaseCopy copy) {
+  static CompletableFuture<Integer> end(Group group, TransferredKey.LeaseCopy copy) {
     return group.stateMachine().leases().get(copy.id()) == null
         ? CompletableFuture.completedFuture(0)
         : group
             .commit()
-            .submit(new Command.ForShards(new ShardStep.EndCopies(List.of(copy))))
+            .submit(new Command.ShardOp(new ShardCommand.EndCopies(List.of(copy))))
             .thenApply(
                 reply ->
                     reply instanceof WriteReply.Applied(Outcome.LeasesEnded ended)

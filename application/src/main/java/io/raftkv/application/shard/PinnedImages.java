@@ -3,9 +3,9 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.ReadBarrier;
-import io.raftkv.application.visit.ImageReply;
-import io.raftkv.application.visit.ImageVisit;
-import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.ImageRequest;
+import io.raftkv.application.visit.ImageResponse;
+import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.StateImage;
@@ -31,23 +31,23 @@ public final class PinnedImages {
 
   private static final int PAGE_KEYS = 5_000;
   private static final long PAGE_BYTES = 1L << 20;
-  private static final VisitReply GONE = new ImageReply.Gone();
+  private static final ShardResponse GONE = new ImageResponse.Gone();
 
-  private final ShardGroups groups;
+  private final LocalReplicas groups;
   private final Duration kept;
   private final Map<UUID, Pinned> images = new HashMap<>(); // guarded by this
 
   private record Pinned(StateImage image, Future<?> expiry) {}
 
   /** Creates a place for images that are kept for this time. */
-  public PinnedImages(ShardGroups groups, Duration kept) {
+  public PinnedImages(LocalReplicas groups, Duration kept) {
     this.groups = groups;
     this.kept = kept;
   }
 
   /** Takes an image of the keys that the group serves; null if the group cannot be read now. */
   static CompletableFuture<@Nullable StateImage> take(
-      ShardGroups groups, Group group, ReadConsistency consistency) {
+      LocalReplicas groups, Group group, ReadConsistency consistency) {
     // A backup without a quorum is marked as such, and saves whatever the node still has.
     CompletableFuture<ReadBarrier.Reached> readable =
         consistency == ReadConsistency.STALE
@@ -61,30 +61,30 @@ public final class PinnedImages {
   }
 
   /** Answers a question about the group. */
-  public CompletableFuture<VisitReply> answer(Group group, ImageVisit question) {
+  public CompletableFuture<ShardResponse> answer(Group group, ImageRequest question) {
     return switch (question) {
-      case ImageVisit.Pin(UUID id, ReadConsistency consistency) ->
+      case ImageRequest.Pin(UUID id, ReadConsistency consistency) ->
           take(groups, group, consistency)
               .thenApply(image -> image == null ? GONE : pin(id, image));
-      case ImageVisit.Read(UUID id, KeyRange range) ->
+      case ImageRequest.Read(UUID id, KeyRange range) ->
           CompletableFuture.supplyAsync(() -> read(id, range), groups.waiting());
-      case ImageVisit.Renew(UUID id) -> CompletableFuture.completedFuture(renew(id));
-      case ImageVisit.Release(UUID id) -> {
+      case ImageRequest.Renew(UUID id) -> CompletableFuture.completedFuture(renew(id));
+      case ImageRequest.Release(UUID id) -> {
         release(id);
         yield CompletableFuture.completedFuture(GONE);
       }
     };
   }
 
-  private synchronized VisitReply pin(UUID id, StateImage image) {
+  private synchronized ShardResponse pin(UUID id, StateImage image) {
     release(id);
     Future<?> expiry =
         groups.waiting().schedule(() -> release(id), kept.toMillis(), TimeUnit.MILLISECONDS);
     images.put(id, new Pinned(image, expiry));
-    return new ImageReply.Pinned(image.held(), image.revision(), image.longestKeyBytes());
+    return new ImageResponse.Pinned(image.held(), image.revision(), image.longestKeyBytes());
   }
 
-  private synchronized VisitReply renew(UUID id) {
+  private synchronized ShardResponse renew(UUID id) {
     Pinned pinned = images.remove(id);
     if (pinned == null) {
       return GONE;
@@ -101,7 +101,7 @@ public final class PinnedImages {
     }
   }
 
-  private synchronized VisitReply read(UUID id, KeyRange range) {
+  private synchronized ShardResponse read(UUID id, KeyRange range) {
     Pinned pinned = images.get(id);
     if (pinned == null) {
       return GONE;
@@ -118,6 +118,6 @@ public final class PinnedImages {
               bytes[0] += entry.key().size() + entry.versioned().value().size();
               return !isFull.getAsBoolean();
             });
-    return pinned.image().isVoid() ? GONE : new ImageReply.Page(entries, isFull.getAsBoolean());
+    return pinned.image().isVoid() ? GONE : new ImageResponse.Page(entries, isFull.getAsBoolean());
   }
 }

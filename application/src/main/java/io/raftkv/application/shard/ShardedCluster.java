@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShardedCluster implements Cluster {
   private final Cluster first;
-  private final Supplier<? extends ShardGroups> groups;
+  private final Supplier<? extends LocalReplicas> groups;
 
   /** Creates the cluster. The groups are asked for only when a node is to be removed. */
-  public ShardedCluster(Cluster first, Supplier<? extends ShardGroups> groups) {
+  public ShardedCluster(Cluster first, Supplier<? extends LocalReplicas> groups) {
     this.first = first;
     this.groups = groups;
   }
@@ -79,7 +79,7 @@ public final class ShardedCluster implements Cluster {
   }
 
   @Override
-  public CompletableFuture<ChangeReply> join(Newcomer newcomer) {
+  public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
     return first.join(newcomer);
   }
 

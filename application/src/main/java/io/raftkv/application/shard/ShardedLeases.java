@@ -6,7 +6,7 @@ import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The leases of the first group, with the keys that are attached to their copies elsewhere. */
 final class ShardedLeases implements Leases {
-  private final ShardGroups groups;
+  private final LocalReplicas groups;
   private final Caller caller;
   private final KeyRanges visible;
 
-  ShardedLeases(ShardGroups groups, Caller caller, KeyRanges visible) {
+  ShardedLeases(LocalReplicas groups, Caller caller, KeyRanges visible) {
     this.groups = groups;
     this.caller = caller;
     this.visible = visible;
@@ -63,7 +63,7 @@ final class ShardedLeases implements Leases {
   }
 
   private CompletableFuture<LeaseReply<Ended>> revoke(long id, @Nullable Lease lease) {
-    List<Place> holders = new LeaseCopies(groups).holders(id);
+    List<ShardHandle> holders = new LeaseCopies(groups).holders(id);
     return hasOnly(id, caller.rights().writable())
         .thenCompose(
             reply ->
@@ -89,7 +89,7 @@ final class ShardedLeases implements Leases {
 
   /** Ends the lease in the first group, as soon as no transaction has claimed its keys. */
   private CompletableFuture<LeaseReply<Ended>> revokeOnceFree(long id) {
-    return new Patience(groups)
+    return new RetryBudget(groups)
         .repeat(
             () -> first().revoke(id),
             reply ->
@@ -98,14 +98,14 @@ final class ShardedLeases implements Leases {
   }
 
   @Override
-  public CompletableFuture<LeaseReply<Shown>> show(long id, int keysAtMost) {
-    CompletableFuture<LeaseReply<Shown>> shown = first().show(id, keysAtMost);
+  public CompletableFuture<LeaseReply<LeaseDetails>> show(long id, int keysAtMost) {
+    CompletableFuture<LeaseReply<LeaseDetails>> shown = first().show(id, keysAtMost);
     return keysAtMost == 0
         ? shown
         : shown.thenCombine(
             shown.thenCompose(_ -> leased(id, visible, keysAtMost + 1)),
             (reply, others) -> {
-              if (!(reply instanceof LeaseReply.Done<Shown>(Shown here))) {
+              if (!(reply instanceof LeaseReply.Done<LeaseDetails>(LeaseDetails here))) {
                 return reply;
               }
               return others.refusal() == null
@@ -114,25 +114,26 @@ final class ShardedLeases implements Leases {
             });
   }
 
-  private static Shown withOthers(Shown shown, List<Key> others, int keysAtMost) {
+  private static LeaseDetails withOthers(LeaseDetails shown, List<Key> others, int keysAtMost) {
     List<Key> keys =
         Stream.concat(shown.keys().stream(), others.stream()).distinct().sorted().toList();
     boolean hasMore = shown.hasMoreKeys() || keys.size() > keysAtMost;
-    return new Shown(shown.lease(), keys.subList(0, Math.min(keys.size(), keysAtMost)), hasMore);
+    return new LeaseDetails(
+        shown.lease(), keys.subList(0, Math.min(keys.size(), keysAtMost)), hasMore);
   }
 
   /**
    * Returns keys of the lease in all shards. This node must have caught up with the first group.
    */
-  private CompletableFuture<VisitReply.Keys> leased(long id, KeyRanges within, int keysAtMost) {
-    CompletableFuture<VisitReply.Keys> all =
-        CompletableFuture.completedFuture(new VisitReply.Keys(List.of(), null));
-    for (Place place : new LeaseCopies(groups).holders(id)) {
+  private CompletableFuture<ShardResponse.Keys> leased(long id, KeyRanges within, int keysAtMost) {
+    CompletableFuture<ShardResponse.Keys> all =
+        CompletableFuture.completedFuture(new ShardResponse.Keys(List.of(), null));
+    for (ShardHandle place : new LeaseCopies(groups).holders(id)) {
       all =
           all.thenCombine(
               place.leased(id, within, keysAtMost),
               (before, more) ->
-                  new VisitReply.Keys(
+                  new ShardResponse.Keys(
                       Stream.concat(before.keys().stream(), more.keys().stream()).toList(),
                       before.refusal() == null ? more.refusal() : before.refusal()));
     }

@@ -8,7 +8,7 @@ import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.StateExport;
 import io.raftkv.domain.state.MergedState;
-import io.raftkv.domain.state.Territory;
+import io.raftkv.domain.state.ShardOwnership;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -27,17 +27,17 @@ public final class ShardedSnapshots implements Snapshots {
 
   private static final long PAUSE_MILLIS = 200;
 
-  private final ShardGroups groups;
+  private final LocalReplicas groups;
   private final StateExport export;
 
   /** Creates the use case for the groups of this node. */
-  public ShardedSnapshots(ShardGroups groups, StateExport export) {
+  public ShardedSnapshots(LocalReplicas groups, StateExport export) {
     this.groups = groups;
     this.export = export;
   }
 
   private List<Group> shards() {
-    return Part.live(groups).stream()
+    return ShardSpan.live(groups).stream()
         .map(shard -> groups.of(shard.id()))
         .filter(Objects::nonNull)
         .toList();
@@ -81,7 +81,7 @@ public final class ShardedSnapshots implements Snapshots {
 
   /** Returns whether the first group has all keys, and none has moved after that attempt. */
   private boolean hasAllKeysSince(long attempt) {
-    Territory territory = groups.first().stateMachine().territory();
+    ShardOwnership territory = groups.first().stateMachine().territory();
     return territory.map().live().isEmpty() && territory.attempt() == attempt;
   }
 
@@ -96,9 +96,9 @@ public final class ShardedSnapshots implements Snapshots {
   private BackupReply write() {
     long endNanos = 0;
     for (boolean isFirst = true; ; isFirst = false) {
-      try (BackupCut cut = new BackupCut(groups)) {
+      try (ConsistentCut cut = new ConsistentCut(groups)) {
         return write(cut);
-      } catch (BackupCut.Missed e) {
+      } catch (ConsistentCut.Missed e) {
         endNanos = isFirst ? System.nanoTime() + PATIENCE.toNanos() : endNanos;
         if (System.nanoTime() - endNanos > 0) {
           return new BackupReply.Failed(e.getMessage() + "; see kvcli shard list, and try again");
@@ -113,14 +113,14 @@ public final class ShardedSnapshots implements Snapshots {
     }
   }
 
-  private BackupReply write(BackupCut cut) throws BackupCut.Missed {
+  private BackupReply write(ConsistentCut cut) throws ConsistentCut.Missed {
     MergedState state = cut.take();
     try {
       Snapshot written = export.write(state);
       return new BackupReply.Opened(written, written.contents().open(), cut.doubt());
     } catch (IOException e) {
       if (state.isVoid()) {
-        throw new BackupCut.Missed(
+        throw new ConsistentCut.Missed(
             "a shard was lost to the backup: its node failed, or fast writes used up the memory");
       }
       return new BackupReply.Failed("the backup could not be written: " + e.getMessage());

@@ -2,7 +2,7 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.visit.SurveyReply;
+import io.raftkv.application.visit.StatsResponse;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
@@ -15,14 +15,14 @@ public final class ShardedStatistics {
   private ShardedStatistics() {}
 
   /** Adds up what the groups count. The revision, the index and the hash are the first group's. */
-  public static StoreStatistics of(ShardGroups groups) {
+  public static StoreStatistics of(LocalReplicas groups) {
     StoreStatistics sum = groups.first().store().statistics();
     if (!groups.map().live().isEmpty()) {
       sum = sum.withMoreKeys(servedKeys(groups.first()) - sum.keyCount());
     }
     for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
-      SurveyReply.Description distant =
+      StatsResponse.ShardStats distant =
           group == null ? groups.distant().survey().description(shard) : null;
       if (distant != null) {
         sum = sum.withMoreKeys(distant.keys());
@@ -48,12 +48,12 @@ public final class ShardedStatistics {
   }
 
   /** Returns the memory that a shard uses. The figure of another node is a second or two old. */
-  public static long memoryBytes(ShardGroups groups, Shard shard) {
+  public static long memoryBytes(LocalReplicas groups, Shard shard) {
     Group group = groups.of(shard.id());
     if (group != null) {
       return group.stateMachine().bytes() + group.stateMachine().requestBytes();
     }
-    SurveyReply.Description distant = groups.distant().survey().description(shard);
+    StatsResponse.ShardStats distant = groups.distant().survey().description(shard);
     return distant == null ? 0 : distant.bytes();
   }
 
@@ -72,11 +72,11 @@ public final class ShardedStatistics {
    * Counts the writes that this node had no memory for. A shard with a quota of its own says
    * nothing about the node.
    */
-  public static long refusedForRoom(ShardGroups groups) {
+  public static long refusedForRoom(LocalReplicas groups) {
     Set<KeyRange> limited =
         groups.map().together().stream()
             .filter(kept -> kept.quotaBytes() > 0)
-            .map(ShardEntry.Together::range)
+            .map(ShardEntry.NoSplitRange::range)
             .collect(Collectors.toSet());
     long refused = groups.first().store().refusedForRoom();
     for (Shard shard : groups.map().all()) {

@@ -17,9 +17,9 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.visit.Sender;
-import io.raftkv.application.visit.StoreCall;
-import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.KvRequest;
+import io.raftkv.application.visit.RequestContext;
+import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
@@ -36,98 +36,100 @@ import org.jspecify.annotations.Nullable;
  * several are committed in two phases.
  */
 final class ShardedStore implements KeyValueStore {
-  private final ShardGroups groups;
+  private final LocalReplicas groups;
   private final Caller caller;
-  private final Sender sender;
-  private final Delivery delivery;
+  private final RequestContext sender;
+  private final WriteRouter delivery;
 
-  ShardedStore(ShardGroups groups, Caller caller, TransactionCounts counts) {
+  ShardedStore(LocalReplicas groups, Caller caller, TransactionCounts counts) {
     this.groups = groups;
     this.caller = caller;
-    this.sender = Sender.of(caller);
-    this.delivery = new Delivery(groups, sender, counts);
+    this.sender = RequestContext.of(caller);
+    this.delivery = new WriteRouter(groups, sender, counts);
   }
 
-  private static CompletableFuture<WriteReply> written(CompletableFuture<VisitReply> reply) {
-    return reply.thenApply(now -> ((VisitReply.Written) now).reply());
+  private static CompletableFuture<WriteReply> written(CompletableFuture<ShardResponse> reply) {
+    return reply.thenApply(now -> ((ShardResponse.Written) now).reply());
   }
 
   @Override
   public CompletableFuture<WriteReply> put(Command.Put put, @Nullable RequestId id) {
-    return written(delivery.run(new StoreCall.Put(put, id)));
+    return written(delivery.run(new KvRequest.Put(put, id)));
   }
 
   @Override
   public CompletableFuture<WriteReply> delete(
       Key key, Precondition precondition, @Nullable RequestId id) {
-    return written(delivery.run(new StoreCall.Delete(key, precondition, id)));
+    return written(delivery.run(new KvRequest.Delete(key, precondition, id)));
   }
 
   @Override
   public CompletableFuture<WriteReply> setTimeToLive(
       Key key, @Nullable Duration timeToLive, @Nullable RequestId id) {
-    return written(delivery.run(new StoreCall.SetTimeToLive(key, timeToLive, id)));
+    return written(delivery.run(new KvRequest.SetTimeToLive(key, timeToLive, id)));
   }
 
   @Override
   public CompletableFuture<WriteReply> batch(List<Command.Change> changes, @Nullable RequestId id) {
-    return written(delivery.run(new StoreCall.Batch(changes, id)));
+    return written(delivery.run(new KvRequest.Batch(changes, id)));
   }
 
   @Override
   public CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id) {
     return delivery
-        .run(new StoreCall.Run(transaction, id))
-        .thenApply(reply -> ((VisitReply.Ran) reply).reply());
+        .run(new KvRequest.Txn(transaction, id))
+        .thenApply(reply -> ((ShardResponse.Ran) reply).reply());
   }
 
   @Override
   public CompletableFuture<OrderedTxnReply> txn(
       OrderedTransaction transaction, @Nullable RequestId id) {
     return delivery
-        .run(new StoreCall.RunOrdered(transaction, id))
-        .thenApply(reply -> ((VisitReply.RanOrdered) reply).reply());
+        .run(new KvRequest.OrderedTxn(transaction, id))
+        .thenApply(reply -> ((ShardResponse.RanOrdered) reply).reply());
   }
 
   @Override
   public CompletableFuture<RangeDeletionReply> deleteRange(
       RangeDeletion deletion, @Nullable RequestId id) {
     return deletion.atOnceKeys() == 0
-        ? new PartedDeletion(delivery, deletion, id).run()
+        ? new MultiShardDelete(delivery, deletion, id).run()
         : delivery
-            .run(new StoreCall.DeleteRange(deletion, id))
-            .thenApply(reply -> ((VisitReply.RangeDeleted) reply).reply());
+            .run(new KvRequest.DeleteRange(deletion, id))
+            .thenApply(reply -> ((ShardResponse.RangeDeleted) reply).reply());
   }
 
   @Override
   public CompletableFuture<WriteReply> compact(long revision) {
-    return written(new Compactions(groups, caller).run(new StoreCall.Compact(revision)));
+    return written(new ShardedCompaction(groups, caller).run(new KvRequest.Compact(revision)));
   }
 
   @Override
   public CompletableFuture<WriteReply> leapAhead(long above) {
-    return written(new Compactions(groups, caller).run(new StoreCall.LeapAhead(above)));
+    return written(new ShardedCompaction(groups, caller).run(new KvRequest.BumpRevision(above)));
   }
 
   @Override
   public CompletableFuture<ReadReply> get(Key key, ReadConsistency consistency) {
-    return getAt(key, StoreCall.Get.NOW, consistency);
+    return getAt(key, KvRequest.Get.NOW, consistency);
   }
 
   @Override
   public CompletableFuture<ReadReply> getAt(Key key, long revision, ReadConsistency consistency) {
-    StoreCall.Get call = new StoreCall.Get(key, revision, consistency);
-    return new Patience(groups)
-        .untilFound(() -> new Lookup(groups, sender).read(groups.map().shardOf(key), call))
-        .thenApply(reply -> ((VisitReply.Found) reply).reply());
+    KvRequest.Get call = new KvRequest.Get(key, revision, consistency);
+    return new RetryBudget(groups)
+        .untilFound(() -> new ReadRouter(groups, sender).read(groups.map().shardOf(key), call))
+        .thenApply(reply -> ((ShardResponse.Found) reply).reply());
   }
 
   /** Reads the page, and begins anew if the shards change meanwhile. */
   @Override
   public CompletableFuture<PageReply> scan(PageQuery query) {
-    return new Patience(groups)
+    return new RetryBudget(groups)
         .repeat(
-            () -> new PartedScan(groups, sender, query).run(Part.of(query.ranges(), groups.map())),
+            () ->
+                new MultiShardScan(groups, sender, query)
+                    .run(ShardSpan.of(query.ranges(), groups.map())),
             reply -> reply instanceof ReadFailure.Refused(Refusal why) && why == Refusal.MOVED);
   }
 

@@ -1,16 +1,16 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.access.Stores;
+import io.raftkv.application.access.StoreProvider;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.KeyValueStore;
 
 /** Provides one store over all groups. */
-public final class ShardedStores implements Stores {
-  private final ShardGroups groups;
+public final class ShardedStores implements StoreProvider {
+  private final LocalReplicas groups;
   private final TransactionCounts counts = new TransactionCounts();
 
   /** Creates stores over the groups of this node. */
-  public ShardedStores(ShardGroups groups) {
+  public ShardedStores(LocalReplicas groups) {
     this.groups = groups;
   }
 

@@ -8,7 +8,7 @@ import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
 import io.raftkv.application.watch.WatchPermit;
-import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.state.KeyChange;
 import io.raftkv.domain.state.KeyEntry;
 import java.time.Duration;
@@ -44,15 +44,15 @@ final class ShardedWatch implements Watch, Executor {
 
   private static final int AHEAD_BYTES_PER_GROUP_LEAST = 16 << 10;
 
-  final ShardGroups groups;
+  final LocalReplicas groups;
   final WatchQuery query;
-  final WatchSight sight;
+  final WatchAuthFilter sight;
   final FetchBudget fetches;
   private final ScheduledExecutorService watching;
   private final Watcher watcher;
-  private final List<WatchedStay> stays = new ArrayList<>();
-  private final Map<Move, ResumeToken.Departure> departures = new HashMap<>();
-  private @Nullable WatchOpening opening;
+  private final List<ShardSubscription> stays = new ArrayList<>();
+  private final Map<RangeTransfer, ResumeToken.PendingTransfer> departures = new HashMap<>();
+  private @Nullable WatchStartResolver opening;
   private boolean divided;
   private boolean listing;
   private boolean awaitsDirectory;
@@ -63,7 +63,7 @@ final class ShardedWatch implements Watch, Executor {
   private boolean ended;
 
   ShardedWatch(
-      ShardGroups groups,
+      LocalReplicas groups,
       ScheduledExecutorService watching,
       FetchBudget fetches,
       WatchQuery query,
@@ -75,13 +75,13 @@ final class ShardedWatch implements Watch, Executor {
     this.query = query;
     this.watcher = watcher;
     this.listing = query.initial();
-    this.sight = new WatchSight(permit, query.range(), this::end);
+    this.sight = new WatchAuthFilter(permit, query.range(), this::end);
   }
 
   void begin() {
     execute(
         () -> {
-          opening = new WatchOpening(this, query);
+          opening = new WatchStartResolver(this, query);
           opening.begin();
         });
   }
@@ -138,7 +138,7 @@ final class ShardedWatch implements Watch, Executor {
       withNewestTable(
           () ->
               after(
-                  ReplicaSearch.pause(0),
+                  ReplicaSelector.pause(0),
                   () -> {
                     awaitsDirectory = false;
                     drain();
@@ -155,22 +155,22 @@ final class ShardedWatch implements Watch, Executor {
     return Math.max(AHEAD_BYTES_PER_GROUP_LEAST, AHEAD_BYTES / Math.max(1, stays.size()));
   }
 
-  List<WatchedStay> stays() {
+  List<ShardSubscription> stays() {
     return stays;
   }
 
-  void add(ResumeToken.Mark start, boolean isUnproven) {
+  void add(ResumeToken.ShardPosition start, boolean isUnproven) {
     if (start.shard() != 0) {
       divide();
     }
     if (!ended) {
-      WatchedStay stay = new WatchedStay(this, start, isUnproven);
+      ShardSubscription stay = new ShardSubscription(this, start, isUnproven);
       stays.add(stay);
       stay.begin();
     }
   }
 
-  void remove(WatchedStay stay) {
+  void remove(ShardSubscription stay) {
     stay.cancel();
     stays.remove(stay);
   }
@@ -203,11 +203,11 @@ final class ShardedWatch implements Watch, Executor {
     if (!isOpen() || listing) {
       return;
     }
-    if (departures.isEmpty() && stays.stream().allMatch(WatchedStay::awaitsKeys)) {
+    if (departures.isEmpty() && stays.stream().allMatch(ShardSubscription::awaitsKeys)) {
       end(WatchSignal.Compacted.OVER_SHARDS); // the token has left out a group
     } else if (Duration.ofNanos(System.nanoTime() - toldNanos).compareTo(query.progressInterval())
             >= 0
-        && stays.stream().noneMatch(WatchedStay::isUnproven)
+        && stays.stream().noneMatch(ShardSubscription::isUnproven)
         && isReady()) {
       tell(new WatchSignal.Progress(revision()), null);
     }
@@ -241,7 +241,7 @@ final class ShardedWatch implements Watch, Executor {
   }
 
   void list(WatchSignal.Initial part) {
-    listing = stays.stream().anyMatch(WatchedStay::isListing);
+    listing = stays.stream().anyMatch(ShardSubscription::isListing);
     List<KeyEntry> shown = divided ? sight.filter(part.entries(), KeyEntry::key) : part.entries();
     if (!listing || !shown.isEmpty()) {
       tell(new WatchSignal.Initial(revision(), shown, !listing), null);
@@ -251,7 +251,7 @@ final class ShardedWatch implements Watch, Executor {
     }
   }
 
-  void changed(WatchedStay from, WatchSignal.Changed changed) {
+  void changed(ShardSubscription from, WatchSignal.Changed changed) {
     List<KeyChange> shown =
         divided ? sight.filter(changed.shown(), KeyChange::key) : changed.shown();
     if (!shown.isEmpty()) {
@@ -267,7 +267,7 @@ final class ShardedWatch implements Watch, Executor {
   void progressed() {
     long all =
         answered < requests && departures.isEmpty()
-            ? stays.stream().mapToLong(WatchedStay::answered).min().orElse(0)
+            ? stays.stream().mapToLong(ShardSubscription::answered).min().orElse(0)
             : 0;
     if (all > answered || !divided) {
       answered = Math.max(answered, all);
@@ -279,24 +279,24 @@ final class ShardedWatch implements Watch, Executor {
   private long revision() {
     return LongStream.concat(
             stays.stream().mapToLong(stay -> stay.mark().revision()),
-            departures.values().stream().mapToLong(ResumeToken.Departure::revision))
+            departures.values().stream().mapToLong(ResumeToken.PendingTransfer::revision))
         .min()
         .orElse(0);
   }
 
-  void depart(ResumeToken.Departure departure) {
+  void depart(ResumeToken.PendingTransfer departure) {
     departures.put(departure.move(), departure);
     divide();
     ready(); // the target may wait at the arrival already
-    execute(() -> Pursuit.begin(this, departure.move()));
+    execute(() -> WatchHandoff.begin(this, departure.move()));
   }
 
-  boolean awaits(Move move) {
+  boolean awaits(RangeTransfer move) {
     return departures.containsKey(move);
   }
 
   /** Ends a move, and returns true, if the watcher has all changes from before it. */
-  boolean arrive(Move move) {
+  boolean arrive(RangeTransfer move) {
     boolean hasLeft = departures.remove(move) != null;
     if (hasLeft) {
       execute(this::progressed);
@@ -304,7 +304,7 @@ final class ShardedWatch implements Watch, Executor {
     return hasLeft;
   }
 
-  private void tell(WatchSignal signal, @Nullable WatchedStay from) {
+  private void tell(WatchSignal signal, @Nullable ShardSubscription from) {
     if (ended) {
       return;
     }
@@ -316,7 +316,7 @@ final class ShardedWatch implements Watch, Executor {
       watcher.next(signal);
       return;
     }
-    List<ResumeToken.Mark> marks = new ArrayList<>(stays.size());
+    List<ResumeToken.ShardPosition> marks = new ArrayList<>(stays.size());
     stays.forEach(stay -> marks.add(stay.equals(from) ? 0 : marks.size(), stay.mark()));
     watcher.next(signal, new ResumeToken(marks, List.copyOf(departures.values())));
   }
@@ -330,13 +330,14 @@ final class ShardedWatch implements Watch, Executor {
 
   /** Passes on waiting notes. The groups take turns, so that a busy one starves no other. */
   private void drain() {
-    stays.forEach(WatchedStay::ready); // large changes are fetched only while the watcher is ready
+    stays.forEach(
+        ShardSubscription::ready); // large changes are fetched only while the watcher is ready
     Collections.rotate(stays, 1);
-    List<WatchedStay> busy = new ArrayList<>(stays);
+    List<ShardSubscription> busy = new ArrayList<>(stays);
     while (!busy.isEmpty()) {
       busy.removeIf(stay -> !stay.step());
     }
-    stays.forEach(WatchedStay::ready);
+    stays.forEach(ShardSubscription::ready);
   }
 
   /** Handles the end of a stay that no replica can serve. */
@@ -374,7 +375,7 @@ final class ShardedWatch implements Watch, Executor {
     execute(
         () -> {
           requests++;
-          stays.forEach(WatchedStay::askProgress);
+          stays.forEach(ShardSubscription::askProgress);
         });
   }
 

@@ -16,7 +16,7 @@ import java.util.concurrent.ScheduledExecutorService;
 public final class ShardedWatches implements PermittedWatches {
   private static final long CHECK_MILLIS = 100;
 
-  private final ShardGroups groups;
+  private final LocalReplicas groups;
   private final ScheduledExecutorService watching;
   private final FetchBudget fetches;
 
@@ -26,7 +26,7 @@ public final class ShardedWatches implements PermittedWatches {
    * @param watching the executor whose one thread tells all watchers of all groups
    * @param fetchBytes the memory for changes from other nodes that watchers have not taken yet
    */
-  public ShardedWatches(ShardGroups groups, ScheduledExecutorService watching, long fetchBytes) {
+  public ShardedWatches(LocalReplicas groups, ScheduledExecutorService watching, long fetchBytes) {
     this.groups = groups;
     this.watching = watching;
     Executor later = CompletableFuture.delayedExecutor(CHECK_MILLIS, MILLISECONDS, watching);

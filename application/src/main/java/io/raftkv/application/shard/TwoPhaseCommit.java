@@ -3,23 +3,23 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.visit.Sender;
-import io.raftkv.application.visit.StoreCall;
-import io.raftkv.application.visit.Visit;
-import io.raftkv.application.visit.VisitReply;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.application.visit.KvRequest;
+import io.raftkv.application.visit.RequestContext;
+import io.raftkv.application.visit.ShardRequest;
+import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Denial;
-import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.KeyRanges;
-import io.raftkv.domain.shard.Claim;
-import io.raftkv.domain.shard.Edit;
+import io.raftkv.domain.shard.Mutation;
+import io.raftkv.domain.shard.TxnIntent;
+import io.raftkv.domain.state.DedupRules;
+import io.raftkv.domain.state.DryRun;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.LeaseTable;
-import io.raftkv.domain.state.Rehearsal;
-import io.raftkv.domain.state.Retries;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,26 +42,26 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>An attempt never waits for claimed keys. It gives up its own claims, so there is no deadlock.
- * If this node fails, {@link ClaimRecovery} ends the attempt.
+ * If this node fails, {@link IntentResolver} ends the attempt.
  */
 final class TwoPhaseCommit {
   private final UUID id = UUID.randomUUID();
-  private final ShardGroups groups;
-  private final Sender sender;
+  private final LocalReplicas groups;
+  private final RequestContext sender;
   private final TransactionCounts counts;
-  private final Patience patience;
-  private final Route route;
-  private final StoreCall.Write call;
+  private final RetryBudget patience;
+  private final WriteRoute route;
+  private final KvRequest.Write call;
   private final long home;
   private final Map<Long, KeyRanges> keys = new LinkedHashMap<>();
-  private final Map<Long, VisitReply> claims = new ConcurrentHashMap<>();
+  private final Map<Long, ShardResponse> claims = new ConcurrentHashMap<>();
   private List<Long> leases;
 
-  TwoPhaseCommit(Delivery delivery, Route route, StoreCall.Write call) {
+  TwoPhaseCommit(WriteRouter delivery, WriteRoute route, KvRequest.Write call) {
     this.groups = delivery.groups();
     this.sender = delivery.sender();
     this.counts = delivery.counts();
-    this.patience = new Patience(groups);
+    this.patience = new RetryBudget(groups);
     this.route = route;
     this.call = call;
     route.holders().forEach((group, ranges) -> keys.put(group, KeyRanges.of(ranges)));
@@ -70,7 +70,7 @@ final class TwoPhaseCommit {
   }
 
   /** Makes the attempt. The reply says {@link Refusal#MOVED} if another one may succeed. */
-  CompletableFuture<VisitReply> run() {
+  CompletableFuture<ShardResponse> run() {
     if (leases.isEmpty()) {
       return claimAll();
     }
@@ -96,7 +96,7 @@ final class TwoPhaseCommit {
     return Objects.requireNonNull(keys.get(group));
   }
 
-  private CompletableFuture<VisitReply> claimAll() {
+  private CompletableFuture<ShardResponse> claimAll() {
     return claim(Stream.of(home))
         .thenCompose(_ -> claim(obstacle() == null ? others() : Stream.of()))
         .thenCompose(
@@ -110,17 +110,17 @@ final class TwoPhaseCommit {
     return CompletableFuture.allOf(
         from.map(
                 group ->
-                    Part.place(group, groups)
+                    ShardSpan.place(group, groups)
                         .claim(
-                            new Visit.TakeClaim(
-                                new ClaimStep.Take(id, home, keysOf(group)), leases))
+                            new ShardRequest.PrepareAndRead(
+                                new TwoPhaseCommand.Prepare(id, home, keysOf(group)), leases))
                         .thenAccept(reply -> claims.put(group, reply)))
             .toArray(CompletableFuture[]::new));
   }
 
   /** Returns why a group has not granted its claim; null if all have that were asked. */
   private @Nullable WriteReply obstacle() {
-    for (VisitReply reply : claims.values()) {
+    for (ShardResponse reply : claims.values()) {
       WriteReply why = reply.failure();
       if (why != null) {
         return isPassing(why) ? new WriteReply.Refused(Refusal.MOVED) : why;
@@ -132,22 +132,22 @@ final class TwoPhaseCommit {
   /** Returns whether the next attempt may get further than one that has failed like this. */
   private static boolean isPassing(WriteReply why) {
     return switch (why) {
-      case WriteReply.Unknown _, WriteReply.Applied(Outcome.ShardStepRefused _) -> true;
+      case WriteReply.Unknown _, WriteReply.Applied(Outcome.ShardCommandRejected _) -> true;
 
-      case WriteReply.Refused(Refusal refusal) -> LocalPlace.hasLeft(refusal);
+      case WriteReply.Refused(Refusal refusal) -> LocalShard.hasLeft(refusal);
       default -> false;
     };
   }
 
-  private VisitReply.Claimed claimed(long group) {
-    return (VisitReply.Claimed) Objects.requireNonNull(claims.get(group));
+  private ShardResponse.Prepared claimed(long group) {
+    return (ShardResponse.Prepared) Objects.requireNonNull(claims.get(group));
   }
 
   /**
    * Judges the sender again, by a directory that is as new as that of any group, and looks for an
    * earlier outcome. No other attempt of the same request can run while this one has the keys.
    */
-  private CompletableFuture<VisitReply> judge() {
+  private CompletableFuture<ShardResponse> judge() {
     if (call.id() != null
         && keys.keySet().stream()
             .anyMatch(group -> claimed(group).attempt() >= route.nextAttempt())) {
@@ -158,9 +158,10 @@ final class TwoPhaseCommit {
             .mapToLong(group -> claimed(group).directoryRevision())
             .max()
             .orElse(0);
-    CompletableFuture<VisitReply.Recalled> earlier = route.recall(groups, sender, call.id());
+    CompletableFuture<ShardResponse.StoredOutcome> earlier =
+        route.recall(groups, sender, call.id());
     // The rehearsal must not hold up a thread that applies commands.
-    return Lookup.knowing(groups, directory)
+    return ReadRouter.knowing(groups, directory)
         .thenCompose(
             reached ->
                 reached.refusal() == null
@@ -168,27 +169,27 @@ final class TwoPhaseCommit {
                     : abort(call.refused(reached.refusal())));
   }
 
-  private CompletableFuture<VisitReply> decide(VisitReply.Recalled earlier) {
-    Command command = Calls.command(call);
-    Authority authority = sender.authority();
-    boolean onlyReads = call instanceof StoreCall.RunOrdered(var txn, _) && txn.onlyReads();
+  private CompletableFuture<ShardResponse> decide(ShardResponse.StoredOutcome earlier) {
+    Command command = KvRequests.command(call);
+    AuthContext authority = sender.authority();
+    boolean onlyReads = call instanceof KvRequest.OrderedTxn(var txn, _) && txn.onlyReads();
     Denial denial =
         onlyReads
             ? null // reads are judged when they return
             : groups
                 .first()
                 .stateMachine()
-                .judge(authority == null ? command : new Command.SentBy(authority, command));
+                .judge(authority == null ? command : new Command.Authenticated(authority, command));
     if (denial != null) {
       return abort(call.failed(new WriteReply.Denied(denial)));
     }
-    VisitReply known = Calls.recalled(call, earlier);
+    ShardResponse known = KvRequests.recalled(call, earlier);
     if (known != null) {
       return abort(known);
     }
     List<KeyEntry> entries =
         keys.keySet().stream().flatMap(group -> claimed(group).entries().stream()).toList();
-    Rehearsal rehearsal = new Rehearsal(command, entries, leases);
+    DryRun rehearsal = new DryRun(command, entries, leases);
     for (long group : keys.keySet()) {
       if (rehearsal.addedBytes(keysOf(group)) > claimed(group).roomBytes()) {
         return abort(call.refused(groups.distant().survey().whyFull(group)));
@@ -197,40 +198,43 @@ final class TwoPhaseCommit {
     if (home == 0 && others().anyMatch(group -> isTooLarge(rehearsal.edits(keysOf(group))))) {
       return abort(call.refused(Refusal.TOO_LARGE));
     }
-    if (Calls.readsTooMuch(call, rehearsal)) {
+    if (KvRequests.readsTooMuch(call, rehearsal)) {
       return abort(call.failed(new WriteReply.Applied(new Outcome.TooManyKeys())));
     }
     RequestId request = call.id();
     return commit(
         rehearsal,
-        request == null || onlyReads || !Retries.isFinal(rehearsal.outcome())
+        request == null || onlyReads || !DedupRules.isFinal(rehearsal.outcome())
             ? null
-            : new ClaimStep.Answer(
-                Retries.clientOf(authority, request), request.sequence(), rehearsal.outcome()));
+            : new TwoPhaseCommand.RecordedOutcome(
+                DedupRules.clientOf(authority, request), request.sequence(), rehearsal.outcome()));
   }
 
   /**
    * Returns whether a shard could not log these edits. The first group takes larger entries, and a
    * transaction that it has committed must not fail in a shard.
    */
-  private boolean isTooLarge(List<Edit> edits) {
-    return new ClaimStep.Settle(id, edits).approximateBytes() > groups.entryBytesMax();
+  private boolean isTooLarge(List<Mutation> edits) {
+    return new TwoPhaseCommand.Resolve(id, edits).approximateBytes() > groups.entryBytesMax();
   }
 
   /** Commits even if there are no edits: that proves that all claims have held at one time. */
-  private CompletableFuture<VisitReply> commit(
-      Rehearsal rehearsal, ClaimStep.@Nullable Answer answer) {
-    List<Claim.Share> owed =
-        others().map(group -> new Claim.Share(group, rehearsal.edits(keysOf(group)))).toList();
-    return Part.place(home, groups)
-        .submit(new ClaimStep.Commit(id, rehearsal.edits(keysOf(home)), owed, answer))
+  private CompletableFuture<ShardResponse> commit(
+      DryRun rehearsal, TwoPhaseCommand.@Nullable RecordedOutcome answer) {
+    List<TxnIntent.ShardWrites> owed =
+        others()
+            .map(group -> new TxnIntent.ShardWrites(group, rehearsal.edits(keysOf(group))))
+            .toList();
+    return ShardSpan.place(home, groups)
+        .submit(new TwoPhaseCommand.Commit(id, rehearsal.edits(keysOf(home)), owed, answer))
         .thenCompose(
             reply ->
                 switch (reply) {
-                  case WriteReply.Applied(Outcome.ShardStepDone(long revision, _)) -> {
+                  case WriteReply.Applied(Outcome.ShardCommandApplied(long revision, _)) -> {
                     counts.committed.increment();
-                    yield new Settlement(new Lookup(groups, sender), keys, rehearsal, revision)
-                        .run(new Claim(id, home, keysOf(home), owed), call, patience);
+                    yield new TxnCompletion(
+                            new ReadRouter(groups, sender), keys, rehearsal, revision)
+                        .run(new TxnIntent(id, home, keysOf(home), owed), call, patience);
                   }
                   case WriteReply.Unknown _ ->
                       CompletableFuture.completedFuture(call.failed(reply));
@@ -240,12 +244,13 @@ final class TwoPhaseCommit {
   }
 
   /** Frees the keys of an attempt that will never be committed. */
-  private CompletableFuture<VisitReply> abort(VisitReply reply) {
+  private CompletableFuture<ShardResponse> abort(ShardResponse reply) {
     counts.aborted.increment();
     claims.forEach(
         (group, claim) -> {
           if (claim.refusal() == null) {
-            var _ = Part.place(group, groups).submit(new ClaimStep.Settle(id, List.of()));
+            var _ =
+                ShardSpan.place(group, groups).submit(new TwoPhaseCommand.Resolve(id, List.of()));
           }
         });
     return CompletableFuture.completedFuture(reply);

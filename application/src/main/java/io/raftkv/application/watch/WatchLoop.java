@@ -3,12 +3,12 @@ package io.raftkv.application.watch;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.ChangeHistory;
 import io.raftkv.domain.state.Changes;
 import io.raftkv.domain.state.KeyChange;
 import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -88,7 +88,7 @@ final class WatchLoop {
     if (!isAllowed(watch)) {
       return;
     }
-    View view = stateMachine.view();
+    AppliedState view = stateMachine.view();
     KeySpace keySpace = stateMachine.keySpace(); // read after the view: an install may replace it
     long floor = stateMachine.history().floor();
     watch.begin(view.revision(), floor);

@@ -18,17 +18,17 @@ final class ConnectionLimitTest {
     return new ConnectionLimit(max, spare, () -> nanos);
   }
 
-  private ConnectionLimit.@Nullable Place admit(ConnectionLimit limit, String name) {
+  private ConnectionLimit.@Nullable Slot admit(ConnectionLimit limit, String name) {
     return limit.admit(() -> closed.add(name));
   }
 
-  private ConnectionLimit.Place admitBusy(ConnectionLimit limit, String name) {
-    ConnectionLimit.Place place = present(admit(limit, name));
+  private ConnectionLimit.Slot admitBusy(ConnectionLimit limit, String name) {
+    ConnectionLimit.Slot place = present(admit(limit, name));
     place.speaks();
     return place;
   }
 
-  private static ConnectionLimit.Place present(ConnectionLimit.@Nullable Place place) {
+  private static ConnectionLimit.Slot present(ConnectionLimit.@Nullable Slot place) {
     if (place == null) {
       throw new AssertionError("there was no place");
     }
@@ -38,7 +38,7 @@ final class ConnectionLimitTest {
   @Test
   void aConnectionTooManyIsRefusedUntilAnotherLeaves() {
     ConnectionLimit limit = limit(2, 0);
-    ConnectionLimit.Place first = admitBusy(limit, "a");
+    ConnectionLimit.Slot first = admitBusy(limit, "a");
     admitBusy(limit, "b");
     assertNull(admit(limit, "c"));
     first.leave();

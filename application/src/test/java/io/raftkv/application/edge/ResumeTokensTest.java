@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.ResumeToken;
-import io.raftkv.application.api.ResumeToken.Mark;
+import io.raftkv.application.api.ResumeToken.ShardPosition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.RangeTransfer;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -18,8 +18,8 @@ final class ResumeTokensTest {
   private static final KeyRange RANGE = KeyRange.of(Key.of("a"));
   private static final ResumeToken TOKEN =
       new ResumeToken(
-          List.of(new Mark(0, 1L << 52, 0), new Mark(7, 5, 3)),
-          List.of(new ResumeToken.Departure(new Move(9, true), 17)));
+          List.of(new ShardPosition(0, 1L << 52, 0), new ShardPosition(7, 5, 3)),
+          List.of(new ResumeToken.PendingTransfer(new RangeTransfer(9, true), 17)));
 
   @Test
   void aTokenCountsOnlyForItsRange() {
@@ -41,16 +41,17 @@ final class ResumeTokensTest {
     assertNull(ResumeTokens.parse("w1" + "_".repeat(100), RANGE));
     assertNull(
         ResumeTokens.parse(
-            ResumeTokens.text(new ResumeToken(List.of(new Mark(0, -1, 0)), List.of()), RANGE),
+            ResumeTokens.text(
+                new ResumeToken(List.of(new ShardPosition(0, -1, 0)), List.of()), RANGE),
             RANGE));
   }
 
   @Test
   void aShardTakesFewerThanSevenCharacters() {
     Random random = new Random(1);
-    List<Mark> marks =
+    List<ShardPosition> marks =
         LongStream.range(0, 200)
-            .mapToObj(id -> new Mark(id, (1L << 45) + random.nextInt(100_000_000), 0))
+            .mapToObj(id -> new ShardPosition(id, (1L << 45) + random.nextInt(100_000_000), 0))
             .toList();
     int length = ResumeTokens.text(new ResumeToken(marks, List.of()), RANGE).length();
     assertTrue(length < 1_400, length + " characters");

@@ -22,7 +22,7 @@ final class LockAttemptTest {
   void aLeaseOfTheAttemptThatEndsAtOnceIsALostLock() {
     Set<LockReply<?>> replies = new HashSet<>();
     for (long seed = 0; seed < 50; seed++) {
-      LockWorld world = new LockWorld(seed, 100);
+      LockFixture world = new LockFixture(seed, 100);
       var request =
           new Locks.Request(
               Key.of("job"),
@@ -47,7 +47,7 @@ final class LockAttemptTest {
   /** The abandoned request may be an earlier one, whose write was held up. */
   @Test
   void anAbandonedRequestLeavesTheLockThatItsLeaseHolds() {
-    LockWorld world = new LockWorld(1, 100);
+    LockFixture world = new LockFixture(1, 100);
     var holder = acquire(world, 1);
     assertInstanceOf(LockReply.Done.class, holder.reply().join());
 
@@ -58,7 +58,7 @@ final class LockAttemptTest {
 
   @Test
   void aRepeatedRequestThatIsAbandonedLeavesTheQueue() {
-    LockWorld world = new LockWorld(1, 100);
+    LockFixture world = new LockFixture(1, 100);
     var _ = acquire(world, 1);
     var first = acquire(world, 2);
     var repeated = acquire(world, 2);
@@ -71,7 +71,7 @@ final class LockAttemptTest {
     assertEquals(List.of("job/1"), world.keys());
   }
 
-  private static Locks.Pending<Locks.Acquired> acquire(LockWorld world, long lease) {
+  private static Locks.Pending<Locks.Acquired> acquire(LockFixture world, long lease) {
     var _ = world.store.leases().grant(Duration.ofSeconds(5), lease);
     world.settle();
     var request = world.locks.acquire(request(lease));

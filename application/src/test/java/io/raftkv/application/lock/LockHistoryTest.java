@@ -38,7 +38,7 @@ final class LockHistoryTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
   void neverTwoHolders(long seed) {
     SplittableRandom random = new SplittableRandom(seed);
-    LockWorld world = new LockWorld(seed, random.nextInt(2, 100));
+    LockFixture world = new LockFixture(seed, random.nextInt(2, 100));
     for (int i = 0; i < CONTENDERS; i++) {
       contenders.add(new Contender(world));
     }
@@ -70,13 +70,13 @@ final class LockHistoryTest {
 
   /** A client with one lease at a time, which sends its request again now and then. */
   private final class Contender {
-    private final LockWorld world;
+    private final LockFixture world;
     private final List<Locks.Pending<Acquired>> requests = new ArrayList<>();
     private long lease;
     private boolean leaseEnds;
     private long releasing; // the lease whose release has no answer yet
 
-    Contender(LockWorld world) {
+    Contender(LockFixture world) {
       this.world = world;
     }
 

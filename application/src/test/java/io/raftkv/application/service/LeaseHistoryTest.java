@@ -3,7 +3,7 @@ package io.raftkv.application.service;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.port.LeaderTerm;
-import io.raftkv.application.port.LeaseTimes.Answer;
+import io.raftkv.application.port.LeaseRenewer.Response;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LeaseHistoryTest {
   private static final int LEASES = 20;
 
-  private final LeaseWorld world = new LeaseWorld();
+  private final LeaseFixture world = new LeaseFixture();
 
   /** The real time until which each client may rely on its lease. */
   private final long[] promised = new long[LEASES + 1];
@@ -71,7 +71,7 @@ final class LeaseHistoryTest {
   private void renew(SplittableRandom random, int id) {
     long sent = world.millis;
     world.millis += random.nextInt(30);
-    if (world.renew((long) id) instanceof Answer.Remaining(List<Long> times)
+    if (world.renew((long) id) instanceof Response.Remaining(List<Long> times)
         && times.getFirst() > 0) {
       promised[id] = sent + times.getFirst();
     }

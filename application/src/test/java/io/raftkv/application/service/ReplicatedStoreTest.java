@@ -15,7 +15,7 @@ import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.port.LeaseTimes;
+import io.raftkv.application.port.LeaseRenewer;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.port.ReplicatedState;
@@ -24,10 +24,10 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.domain.state.VersionedValue;
-import io.raftkv.domain.state.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -48,7 +48,7 @@ final class ReplicatedStoreTest {
       new StateMachine(new Retention(5, 1 << 20), (key, newest) -> {});
   private final HeldLog log = new HeldLog(1, true);
   private final GroupCommit groupCommit = groupCommit();
-  private final Expiry expiry = new Expiry(machine, groupCommit, clock, () -> true);
+  private final TtlSweeper expiry = new TtlSweeper(machine, groupCommit, clock, () -> true);
   private final ReplicatedStore store = store(ReadBarrier.ALONE);
 
   private GroupCommit groupCommit() {
@@ -221,7 +221,8 @@ final class ReplicatedStoreTest {
     long before = machine.view().revision();
     StateMachine empty = new StateMachine(new Retention(5, 1 << 20), (key, newest) -> {});
     machine.install(
-        machine.loader(), new View(0, 1, before, 0, 1_000, empty.view().hash()).asRestored());
+        machine.loader(),
+        new AppliedState(0, 1, before, 0, 1_000, empty.view().hash()).asRestored());
     assertFalse(store.isOpen());
     assertEquals(new ReadFailure.Refused(Refusal.RECOVERING), store.get(A, FRESH).join());
     assertEquals(new WriteReply.Refused(Refusal.RECOVERING), put("a", null));
@@ -258,12 +259,12 @@ final class ReplicatedStoreTest {
   /** A page without a lease could not say where the next one begins. */
   @Test
   void leasesThatHaveEndedLeaveNoEmptyPage() {
-    LeaseTimes times =
+    LeaseRenewer times =
         question ->
             CompletableFuture.completedFuture(
-                new LeaseTimes.Answer.Remaining(
+                new LeaseRenewer.Response.Remaining(
                     question.asked().stream()
-                        .map(id -> id < 3 ? LeaseTimes.GONE : 1_000)
+                        .map(id -> id < 3 ? LeaseRenewer.GONE : 1_000)
                         .toList()));
     ReplicatedStore leased =
         new ReplicatedStore(

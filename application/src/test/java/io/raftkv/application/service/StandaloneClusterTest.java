@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Cluster.ChangeReply;
+import io.raftkv.application.api.Cluster.JoinRequest;
 import io.raftkv.application.api.Cluster.Member;
-import io.raftkv.application.api.Cluster.Newcomer;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
@@ -80,7 +80,7 @@ final class StandaloneClusterTest {
   void changesAreRefusedWithARemedy() {
     for (ChangeReply reply :
         List.of(
-            cluster.join(new Newcomer("n2", "node2:7000")).join(),
+            cluster.join(new JoinRequest("n2", "node2:7000")).join(),
             cluster.remove("n1").join(),
             cluster.remove("n2").join(),
             cluster.stepDown().join(),

@@ -9,7 +9,7 @@ import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.port.LeaseTimes;
+import io.raftkv.application.port.LeaseRenewer;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.port.ReplicatedState;
@@ -56,7 +56,7 @@ final class StoreQuotaTest {
             new NoCache(),
             clock,
             QUOTA_BYTES,
-            LeaseTimes.NONE);
+            LeaseRenewer.NONE);
     opened.open();
     return opened;
   }

@@ -5,7 +5,7 @@ import static io.raftkv.application.shard.SimulatedCluster.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.shard.ShardPlanner.Kind;
+import io.raftkv.application.shard.ShardBalancer.Kind;
 import io.raftkv.domain.shard.Shard;
 import java.util.Arrays;
 import java.util.IntSummaryStatistics;
@@ -37,7 +37,7 @@ final class ShardSimulationTest {
     settle("12 nodes joined");
     assertTrue(cluster.count(Kind.BALANCE) <= shards * 1.1, "a third of the replicas must move");
 
-    Placement before = new Placement(cluster.layout(), 3);
+    ReplicaAllocator before = new ReplicaAllocator(cluster.layout(), 3);
     List<String> dead = List.of("n1", "n4", "n7");
     dead.forEach(node -> cluster.answer(node, false));
     settle("3 nodes of a zone died");
@@ -61,7 +61,7 @@ final class ShardSimulationTest {
       quiet = cluster.changes.size() == before ? quiet + 1 : 0;
       assertTrue(minutes < 120, phase + ": no end of changes");
     }
-    Layout layout = cluster.layout();
+    ClusterView layout = cluster.layout();
     System.out.printf(
         "%s: %d shards after %d min, %s%n",
         phase,
@@ -77,8 +77,8 @@ final class ShardSimulationTest {
     List.of("z0", "z1", "z2").forEach(zone -> assertBalanced(layout, zone));
   }
 
-  private void assertBalanced(Layout layout, String zone) {
-    Placement placement = new Placement(layout, 3);
+  private void assertBalanced(ClusterView layout, String zone) {
+    ReplicaAllocator placement = new ReplicaAllocator(layout, 3);
     List<String> up =
         cluster.nodes.keySet().stream()
             .filter(id -> layout.answers(id) && cluster.zone(id).equals(zone))

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Cluster.Member;
-import io.raftkv.application.shard.ShardPlanner.Kind;
-import io.raftkv.application.visit.SurveyReply;
-import io.raftkv.application.visit.SurveyReply.Description;
+import io.raftkv.application.shard.ShardBalancer.Kind;
+import io.raftkv.application.visit.StatsResponse;
+import io.raftkv.application.visit.StatsResponse.ShardStats;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -15,9 +15,9 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardEntry.Together;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.ShardEntry.NoSplitRange;
 import io.raftkv.domain.shard.ShardMap;
-import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateMachine;
@@ -47,31 +47,31 @@ final class SimulatedCluster {
   final long[] bytes = new long[CELLS];
 
   final long[] load = new long[CELLS];
-  final Map<String, Layout.Node> nodes = new TreeMap<>();
+  final Map<String, ClusterView.Node> nodes = new TreeMap<>();
   final List<Kind> changes = new ArrayList<>();
 
   /** Decides whether an operator cancels a move of keys, just before it would end. */
   BooleanSupplier cancels = () -> false;
 
   int cancelled;
-  private final ShardRules rules;
+  private final BalancerOptions rules;
   private final StateMachine state = new StateMachine(new Retention(10, MIB), ChangeListener.NONE);
   private final Map<Long, List<String>> members = new HashMap<>();
   private final Map<Long, String> leaders = new HashMap<>();
-  private final ReplicaPlans replicas;
-  private final RangePlans ranges;
+  private final RebalancePolicy replicas;
+  private final SplitMergePolicy ranges;
   private long index;
   private long nanos;
 
-  SimulatedCluster(ShardRules rules, int count, int zones) {
+  SimulatedCluster(BalancerOptions rules, int count, int zones) {
     this.rules = rules;
-    replicas = new ReplicaPlans(rules, 0);
-    ranges = new RangePlans(rules, 0);
+    replicas = new RebalancePolicy(rules, 0);
+    ranges = new SplitMergePolicy(rules, 0);
     join(count, zones);
   }
 
-  static ShardRules rules(int replicas, long splitBytes, long splitLoad) {
-    return new ShardRules(
+  static BalancerOptions rules(int replicas, long splitBytes, long splitLoad) {
+    return new BalancerOptions(
         replicas,
         4,
         Duration.ofMinutes(10),
@@ -106,7 +106,7 @@ final class SimulatedCluster {
   }
 
   private void put(String id, String zone, boolean answers) {
-    nodes.put(id, new Layout.Node(id, id + ":1", zone, answers, answers, 32_000 * MIB, 80));
+    nodes.put(id, new ClusterView.Node(id, id + ":1", zone, answers, answers, 32_000 * MIB, 80));
   }
 
   String zone(String id) {
@@ -125,22 +125,23 @@ final class SimulatedCluster {
     return Collections.frequency(changes, kind);
   }
 
-  Orders orders() {
-    return new Orders(layout(), rules, map().together().stream().map(Together::range).toList());
+  AdminPlanner orders() {
+    return new AdminPlanner(
+        layout(), rules, map().together().stream().map(NoSplitRange::range).toList());
   }
 
-  void apply(ShardStep step) {
+  void apply(ShardCommand step) {
     CommandBatch batch =
-        new CommandBatch(1 + nanos / 1_000_000, List.of(new Command.ForShards(step)));
+        new CommandBatch(1 + nanos / 1_000_000, List.of(new Command.ShardOp(step)));
     assertInstanceOf(
-        Outcome.ShardStepDone.class,
+        Outcome.ShardCommandApplied.class,
         state.apply(new LogEntry(++index, batch)).getFirst(),
         step::toString);
   }
 
   /** Applies an operator's order, and lets it end. */
-  void order(Function<Orders, Orders.Order> request) {
-    Orders.Order order = request.apply(orders());
+  void order(Function<AdminPlanner, AdminPlanner.AdminPlan> request) {
+    AdminPlanner.AdminPlan order = request.apply(orders());
     assertFalse(order.steps().isEmpty(), order::toString);
     order.steps().forEach(this::apply);
     for (int i = 0; i < 3; i++) {
@@ -154,8 +155,8 @@ final class SimulatedCluster {
     }
   }
 
-  Layout layout() {
-    Map<Long, Description> groups = new HashMap<>();
+  ClusterView layout() {
+    Map<Long, ShardStats> groups = new HashMap<>();
     long restBytes = Arrays.stream(bytes).sum();
     long restLoad = Arrays.stream(load).sum();
     for (Shard shard : map().all()) {
@@ -165,7 +166,7 @@ final class SimulatedCluster {
       restLoad -= reads;
       groups.put(
           shard.id(),
-          new Description(
+          new ShardStats(
               shard.id(),
               0,
               size,
@@ -176,8 +177,8 @@ final class SimulatedCluster {
               reads,
               0));
     }
-    groups.put(0L, new Description(0, 0, restBytes, 0, 0, null, List.of(), restLoad, 0));
-    return new Layout(nodes.values(), map(), groups);
+    groups.put(0L, new ShardStats(0, 0, restBytes, 0, 0, null, List.of(), restLoad, 0));
+    return new ClusterView(nodes.values(), map(), groups);
   }
 
   private static long sum(long[] values, KeyRange range) {
@@ -188,23 +189,23 @@ final class SimulatedCluster {
     nanos += 5_000_000_000L;
     List<Member> all = nodes.keySet().stream().map(this::member).toList();
     map().all().forEach(shard -> follow(shard, all));
-    Layout layout = layout();
-    List<Plan> plans = new ArrayList<>(replicas.next(layout, nanos));
+    ClusterView layout = layout();
+    List<BalancerAction> plans = new ArrayList<>(replicas.next(layout, nanos));
     assertTrue(plans.isEmpty() || plans.size() + layout.changing() <= rules.movesAtOnce());
-    Plan ofRanges = plans.isEmpty() ? ranges.next(layout, nanos) : null;
+    BalancerAction ofRanges = plans.isEmpty() ? ranges.next(layout, nanos) : null;
     if (ofRanges != null) {
       plans.add(ofRanges);
     }
-    for (Plan plan : plans) {
+    for (BalancerAction plan : plans) {
       switch (plan) {
-        case Plan.Change change -> {
+        case BalancerAction.Change change -> {
           apply(change.step());
           changes.add(change.kind());
         }
-        case Plan.Halving halving -> halve(halving.id());
+        case BalancerAction.SplitInHalf halving -> halve(halving.id());
       }
     }
-    for (Placement.Shift shift : Placement.ofLeaders(layout, _ -> true)) {
+    for (ReplicaAllocator.ReplicaMove shift : ReplicaAllocator.ofLeaders(layout, _ -> true)) {
       leaders.put(shift.shard().id(), shift.to().id());
       changes.add(Kind.LEADER);
     }
@@ -227,7 +228,10 @@ final class SimulatedCluster {
       return;
     }
     orders()
-        .halve(id, new SurveyReply.Half(range.from(key(cells[cells.length / 2]), true), 50), true)
+        .halve(
+            id,
+            new StatsResponse.SplitPoint(range.from(key(cells[cells.length / 2]), true), 50),
+            true)
         .steps()
         .forEach(this::apply);
     changes.add(Kind.SPLIT);
@@ -247,12 +251,12 @@ final class SimulatedCluster {
       cancel(shard);
     } else if (map().hasTurn(shard)) {
       apply(
-          new ShardStep.Advance(
+          new ShardCommand.SetStage(
               shard.id(), shard.move().back() ? Shard.Stage.ENDED : Shard.Stage.SERVING, true));
     }
-    if (ShardMembers.next(
+    if (ReplicaReconciler.next(
             shard.replicas().keySet(), voters.stream().map(this::member).toList(), all)
-        instanceof ShardMembers.Step(Member node, boolean joins)) {
+        instanceof ReplicaReconciler.Step(Member node, boolean joins)) {
       assertTrue(joins ? voters.add(node.id()) : voters.remove(node.id()));
       assertTrue(hasQuorum(voters), "a change of members cost the quorum");
     }
@@ -260,12 +264,12 @@ final class SimulatedCluster {
     leaders.compute(shard.id(), (_, old) -> old != null && up.contains(old) ? old : up.getFirst());
   }
 
-  /** Takes the steps of {@link MoveCancellation} for a move that has begun. */
+  /** Takes the steps of {@link TransferCancellation} for a move that has begun. */
   private void cancel(Shard shard) {
     long attempt = state.territory().nextAttempt();
-    apply(new ShardStep.Advance(shard.id(), shard.stage(), true));
-    map().dependents(shard).forEach(split -> apply(new ShardStep.Remove(split.id())));
-    apply(new ShardStep.Cancel(shard.id(), attempt));
+    apply(new ShardCommand.SetStage(shard.id(), shard.stage(), true));
+    map().dependents(shard).forEach(split -> apply(new ShardCommand.Remove(split.id())));
+    apply(new ShardCommand.Cancel(shard.id(), attempt));
     cancelled++;
   }
 
@@ -274,7 +278,7 @@ final class SimulatedCluster {
   }
 
   private boolean answers(String id) {
-    Layout.Node node = nodes.get(id);
+    ClusterView.Node node = nodes.get(id);
     return node != null && node.answers();
   }
 

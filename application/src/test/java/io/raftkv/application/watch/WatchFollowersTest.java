@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watchers that copy the keys by their signals must end with the right copy. */
-final class WatchFollowersTest extends TakenTurns {
+final class WatchFollowersTest extends WatchLoopTestCase {
   /** The watchers see different keys. They become slow, or lose their watch, at random. */
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})

@@ -13,7 +13,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.Test;
 
 /** Watches that open while the thread of the watches is busy. */
-final class WatchHubTest extends TakenTurns {
+final class WatchHubTest extends WatchLoopTestCase {
   @Test
   void aWatchReportsWhatIsWrittenWhileItOpens() throws InterruptedException {
     Recorder watcher = new Recorder();

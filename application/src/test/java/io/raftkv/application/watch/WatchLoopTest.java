@@ -13,12 +13,12 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.KeyChange;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests which signals a watcher gets, and when. */
-final class WatchLoopTest extends TakenTurns {
+final class WatchLoopTest extends WatchLoopTestCase {
   @Test
   void reportsOnlyLaterChangesOfItsKeys() {
     apply(put("a/1", "x"));
@@ -35,7 +35,7 @@ final class WatchLoopTest extends TakenTurns {
     apply(put("a/1", "y"), put("b/1", "y"));
     apply(new Command.Batch(List.of(put("a/2", "z"), put("b/2", "z"), delete("a/1"))));
     apply(new Command.SetDeadline(Key.of("a/2"), 99));
-    apply(new Command.Expire(List.of(new Command.Lapsed(Key.of("a/2"), 5))));
+    apply(new Command.Expire(List.of(new Command.ExpiredKey(Key.of("a/2"), 5))));
     run();
     assertEquals(new WatchSignal.Opened(1), watcher.told.getFirst());
     assertEquals(
@@ -115,8 +115,8 @@ final class WatchLoopTest extends TakenTurns {
   @Test
   void endsWatchesFromBeforeARestore() {
     apply(put("a", "x"));
-    View empty = new StateMachine(new Retention(5, 1 << 20), ChangeListener.NONE).view();
-    machine.install(machine.loader(), new View(0, 1, 1, 0, 1, empty.hash()).asRestored());
+    AppliedState empty = new StateMachine(new Retention(5, 1 << 20), ChangeListener.NONE).view();
+    machine.install(machine.loader(), new AppliedState(0, 1, 1, 0, 1, empty.hash()).asRestored());
     Recorder waiting = new Recorder();
     begin(query("", 500, false), waiting);
     apply(put("b", "x"));

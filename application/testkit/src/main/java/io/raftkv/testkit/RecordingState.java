@@ -3,10 +3,10 @@ package io.raftkv.testkit;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateLoader;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -35,7 +35,7 @@ public final class RecordingState implements ReplicatedState {
   }
 
   @Override
-  public View view() {
+  public AppliedState view() {
     return state.view();
   }
 
@@ -55,7 +55,7 @@ public final class RecordingState implements ReplicatedState {
   }
 
   @Override
-  public void install(StateLoader loaded, View view) {
+  public void install(StateLoader loaded, AppliedState view) {
     state.install(loaded, view);
   }
 }

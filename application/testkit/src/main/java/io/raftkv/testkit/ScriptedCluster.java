@@ -66,7 +66,7 @@ public final class ScriptedCluster implements Cluster {
   }
 
   @Override
-  public CompletableFuture<ChangeReply> join(Newcomer newcomer) {
+  public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
     asked.add("join " + newcomer.nodeId() + " " + newcomer.address());
     return answer;
   }

@@ -18,7 +18,7 @@ public final class ScriptedShards implements Shards {
   public volatile List<Host> hosts = List.of();
 
   /** The ranges that are listed as kept together. */
-  public volatile List<Kept> kept = List.of();
+  public volatile List<NoSplitRange> kept = List.of();
 
   /** The reply to each change. */
   public volatile Reply answer = new Reply.Begun(3);
@@ -37,7 +37,7 @@ public final class ScriptedShards implements Shards {
   }
 
   @Override
-  public List<Kept> kept() {
+  public List<NoSplitRange> kept() {
     return kept;
   }
 

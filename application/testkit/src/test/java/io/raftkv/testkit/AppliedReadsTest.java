@@ -8,14 +8,14 @@ import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.shard.ClaimRecovery;
+import io.raftkv.application.shard.IntentResolver;
 import io.raftkv.application.shard.ShardedStores;
-import io.raftkv.application.visit.Visit;
-import io.raftkv.domain.command.Branches;
-import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.application.visit.ShardRequest;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -64,7 +64,7 @@ final class AppliedReadsTest extends ShardsTestCase {
     groups.fail(
         shard,
         batch ->
-            batch.commands().getFirst() instanceof Command.ForClaims(ClaimStep.Settle _)
+            batch.commands().getFirst() instanceof Command.TwoPhaseOp(TwoPhaseCommand.Resolve _)
                     && left.getAndDecrement() > 0
                 ? new AppendReply.Unknown("the leader has failed")
                 : null);
@@ -83,7 +83,7 @@ final class AppliedReadsTest extends ShardsTestCase {
     List<OrderedTransaction.Operation> withPrevious =
         List.of(
             new OrderedTransaction.Operation.Read(absent, false, 1, false),
-            new OrderedTransaction.Operation.Write(new Branches.Write.Delete(absent)));
+            new OrderedTransaction.Operation.Write(new TxnTree.Write.Delete(absent)));
     assertInstanceOf(
         OrderedTxnReply.Done.class,
         store().txn(new OrderedTransaction(List.of(), withPrevious, List.of()), null).join());
@@ -94,7 +94,7 @@ final class AppliedReadsTest extends ShardsTestCase {
     OrderedTransaction update =
         new OrderedTransaction(
             List.of(),
-            List.of(new OrderedTransaction.Operation.Write(new Branches.Write.Put(write("m/1")))),
+            List.of(new OrderedTransaction.Operation.Write(new TxnTree.Write.Put(write("m/1")))),
             List.of(new OrderedTransaction.Operation.Read(range("m/1", "m/2"), false, 1, false)));
     RequestId id = new RequestId("c", 1);
     OrderedTxnReply first = store().txn(update, id).join();
@@ -123,15 +123,15 @@ final class AppliedReadsTest extends ShardsTestCase {
     long shard = split();
     long before = state(shard).view().revision();
     AtomicLong nanos = new AtomicLong();
-    ClaimRecovery recovery =
-        new ClaimRecovery(groups, () -> nanos.addAndGet(ClaimRecovery.ABANDONED.toNanos()));
-    try (LocalShards slow =
-        new LocalShards(
+    IntentResolver recovery =
+        new IntentResolver(groups, () -> nanos.addAndGet(IntentResolver.ABANDONED.toNanos()));
+    try (InMemoryGroups slow =
+        new InMemoryGroups(
             groups,
             network ->
                 (address, visit, deadline) -> {
-                  if (visit.question() instanceof Visit.Step(Command.ForClaims(var step))
-                      && step instanceof ClaimStep.Settle) {
+                  if (visit.question() instanceof ShardRequest.Propose(Command.TwoPhaseOp(var step))
+                      && step instanceof TwoPhaseCommand.Resolve) {
                     var _ = state(0);
                     await(
                         "the leaders settle",

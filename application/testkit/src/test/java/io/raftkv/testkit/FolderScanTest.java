@@ -112,8 +112,8 @@ final class FolderScanTest extends ShardsTestCase {
 
   @Test
   void aCallerSeesOnlyFoldersWithKeysThatItMayRead() {
-    try (LiveStore live =
-        new LiveStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system())) {
+    try (TestStore live =
+        new TestStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system())) {
       ScopedCallers callers = new ScopedCallers(live);
       write(live.store(), Stream.of("a/1", "b/1", "t/k", "t/x/1", "t/x/2", "t/x/3", "t/y/1", "u"));
       Scope some = Scope.of(List.of(Key.of("a/2"), Key.of("b/"), Key.of("t/x/")));

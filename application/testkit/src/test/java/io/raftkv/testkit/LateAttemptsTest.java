@@ -13,20 +13,20 @@ import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.shard.ClaimRecovery;
-import io.raftkv.application.shard.ShardMover;
+import io.raftkv.application.shard.IntentResolver;
+import io.raftkv.application.shard.RangeTransferWorker;
 import io.raftkv.application.shard.ShardedStores;
-import io.raftkv.application.visit.Visit;
-import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.application.visit.ShardRequest;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -48,11 +48,11 @@ final class LateAttemptsTest extends ShardsTestCase {
   private static final List<String> KEYS = List.of("a", "b", "c", "d");
 
   private final AtomicLong nanos = new AtomicLong();
-  private final ClaimRecovery recovery =
-      new ClaimRecovery(groups, () -> nanos.addAndGet(ClaimRecovery.ABANDONED.toNanos()));
+  private final IntentResolver recovery =
+      new IntentResolver(groups, () -> nanos.addAndGet(IntentResolver.ABANDONED.toNanos()));
 
   LateAttemptsTest() {
-    mover = new ShardMover(groups, Duration.ZERO, logged::add);
+    mover = new RangeTransferWorker(groups, Duration.ZERO, logged::add);
   }
 
   private static Command.Put set(String key) {
@@ -77,7 +77,7 @@ final class LateAttemptsTest extends ShardsTestCase {
 
   private static boolean isOfClient(CommandBatch batch) {
     Command command = batch.commands().getFirst();
-    return command instanceof Command.Once || command instanceof Command.ForClaims;
+    return command instanceof Command.Idempotent || command instanceof Command.TwoPhaseOp;
   }
 
   /**
@@ -139,12 +139,13 @@ final class LateAttemptsTest extends ShardsTestCase {
     long last = split(range("c", "e"));
     CompletableFuture<?> reached = new CompletableFuture<>();
     CompletableFuture<?> freed = new CompletableFuture<>();
-    try (LocalShards node =
-        new LocalShards(
+    try (InMemoryGroups node =
+        new InMemoryGroups(
             groups,
             network ->
                 (address, visit, deadline) -> {
-                  if (visit.shard() != slow || !(visit.question() instanceof Visit.Request)) {
+                  if (visit.shard() != slow
+                      || !(visit.question() instanceof ShardRequest.Execute)) {
                     return network.ask(address, visit, deadline);
                   }
                   var answer = isBefore ? null : network.ask(address, visit, deadline);
@@ -178,7 +179,8 @@ final class LateAttemptsTest extends ShardsTestCase {
     groups.fail(
         shard,
         batch ->
-            batch.commands().getFirst() instanceof Command.ForClaims(ClaimStep.Remember _)
+            batch.commands().getFirst()
+                    instanceof Command.TwoPhaseOp(TwoPhaseCommand.RecordOutcome _)
                 ? new AppendReply.Refused(Refusal.NO_LEADER)
                 : null);
     RangeDeletionReply.Stopped stopped =
@@ -193,9 +195,9 @@ final class LateAttemptsTest extends ShardsTestCase {
 
   @Test
   void aStoreWithoutShardsTakesWritesAlthoughItRequiresFences() {
-    try (LocalShards lagging = new LocalShards(groups, network -> network, 0)) {
+    try (InMemoryGroups lagging = new InMemoryGroups(groups, network -> network, 0)) {
       lagging.first().recentBarrier().reach().join(); // so that it proposes without a fence
-      step(new ShardStep.RequireFences());
+      step(new ShardCommand.RequireFences());
       new ShardedStores(lagging).forCaller(ANYBODY).put(set("a"), ID).join();
     }
     groups.first().store().put(set("b"), new RequestId("c", 2)).join(); // as a standalone server
@@ -208,9 +210,9 @@ final class LateAttemptsTest extends ShardsTestCase {
         0,
         batch ->
             switch (batch.commands().getFirst()) {
-              case Command.ForShards(ShardStep.RequireFences _) ->
+              case Command.ShardOp(ShardCommand.RequireFences _) ->
                   new AppendReply.Refused(Refusal.UPGRADING);
-              case Command.Once once when once.fence() != null ->
+              case Command.Idempotent once when once.fence() != null ->
                   new AppendReply.Refused(Refusal.UPGRADING);
               default -> null;
             });
@@ -221,7 +223,8 @@ final class LateAttemptsTest extends ShardsTestCase {
     groups.fail(
         shard,
         batch -> {
-          if (batch.commands().getFirst() instanceof Command.Once once && once.fence() != null) {
+          if (batch.commands().getFirst() instanceof Command.Idempotent once
+              && once.fence() != null) {
             fenced.incrementAndGet();
           }
           return null;

@@ -2,11 +2,11 @@ package io.raftkv.testkit;
 
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTransaction.Operation;
-import io.raftkv.domain.command.Branches;
-import io.raftkv.domain.command.Branches.Lifetime;
-import io.raftkv.domain.command.Branches.Write;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.command.TxnTree.Lifetime;
+import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -118,7 +118,7 @@ final class NaiveTransactions {
         + entry.lease();
   }
 
-  private boolean holds(Branches.Condition condition) {
+  private boolean holds(TxnTree.Condition condition) {
     List<Entry> compared =
         found.entrySet().stream()
             .filter(entry -> condition.range().contains(entry.getKey()))
@@ -129,7 +129,7 @@ final class NaiveTransactions {
         : compared.stream().allMatch(entry -> holds(condition, entry));
   }
 
-  private static boolean holds(Branches.Condition condition, @Nullable Entry entry) {
+  private static boolean holds(TxnTree.Condition condition, @Nullable Entry entry) {
     Comparison.Relation relation = condition.relation();
     return switch (condition.operand()) {
       case Comparison.Operand.Version(long version) ->

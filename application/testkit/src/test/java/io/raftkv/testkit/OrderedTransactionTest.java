@@ -17,13 +17,13 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
-import io.raftkv.domain.command.Branches;
-import io.raftkv.domain.command.Branches.Write;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -46,8 +46,8 @@ final class OrderedTransactionTest {
   /** The number of leases, with the ids from 1 on. */
   private static final long LEASES = 2;
 
-  private final LiveStore live =
-      new LiveStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());
+  private final TestStore live =
+      new TestStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());
 
   @AfterEach
   void close() {
@@ -167,11 +167,11 @@ final class OrderedTransactionTest {
   }
 
   private static OrderedTransaction random(SplittableRandom random, long revision, int depth) {
-    List<Branches.Condition> conditions = new ArrayList<>();
+    List<TxnTree.Condition> conditions = new ArrayList<>();
     Comparison.Relation[] relations = Comparison.Relation.values();
     for (int i = random.nextInt(3); i > 0; i--) {
       conditions.add(
-          new Branches.Condition(
+          new TxnTree.Condition(
               range(random),
               relations[random.nextInt(relations.length)],
               switch (random.nextInt(5)) {
@@ -220,7 +220,7 @@ final class OrderedTransactionTest {
         random.nextBoolean() ? null : value(random),
         random.nextBoolean()
             ? null
-            : new Branches.Lifetime(Command.NO_DEADLINE, random.nextLong(LEASES + 1)));
+            : new TxnTree.Lifetime(Command.NO_DEADLINE, random.nextLong(LEASES + 1)));
   }
 
   private static Key key(SplittableRandom random) {
@@ -305,7 +305,7 @@ final class OrderedTransactionTest {
         new OrderedTxnReply.Invalid(Fault.TOO_MANY_OPERATIONS),
         run(new OrderedTransaction(List.of(), Collections.nCopies(129, read), List.of())));
     OrderedTransaction deep = all();
-    for (int i = 1; i < Branches.DEPTH_MAX; i++) {
+    for (int i = 1; i < TxnTree.DEPTH_MAX; i++) {
       deep = all(new Operation.Nested(deep));
     }
     assertInstanceOf(OrderedTxnReply.Done.class, run(deep));
@@ -349,8 +349,8 @@ final class OrderedTransactionTest {
   void transactionsThatOnlyReadNeedNoLogEntry() {
     run(all(put("a", "1")));
     long index = live.machine().view().appliedIndex();
-    Branches.Condition exists =
-        new Branches.Condition(
+    TxnTree.Condition exists =
+        new TxnTree.Condition(
             KeyRange.ALL, Comparison.Relation.GREATER, new Comparison.Operand.Version(0));
     Operation read = new Operation.Read(KeyRange.ALL, false, 9, false);
     OrderedTransaction nested = new OrderedTransaction(List.of(exists), List.of(read), List.of());
@@ -383,7 +383,7 @@ final class OrderedTransactionTest {
         own.txn(
                 new OrderedTransaction(
                     List.of(
-                        new Branches.Condition(
+                        new TxnTree.Condition(
                             KeyRange.ALL,
                             Comparison.Relation.EQUAL,
                             new Comparison.Operand.Version(0))),

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 final class RangeDeletionTest {
   private static final KeyRange FOLDER = KeyRange.prefix(new byte[] {'a', '/'});
 
-  private final LiveStore live =
-      new LiveStore(ScriptedLog::new, new Retention(10_000, 1 << 24), InstantSource.system());
+  private final TestStore live =
+      new TestStore(ScriptedLog::new, new Retention(10_000, 1 << 24), InstantSource.system());
 
   @AfterEach
   void close() {

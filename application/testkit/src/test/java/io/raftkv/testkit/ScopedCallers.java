@@ -18,9 +18,9 @@ import io.raftkv.testkit.access.AccessUseCases;
 final class ScopedCallers {
   private static final Origin ORIGIN = Origin.of("192.0.2.1", false, "r1");
 
-  private final LiveStore live;
+  private final TestStore live;
 
-  ScopedCallers(LiveStore live) {
+  ScopedCallers(TestStore live) {
     this.live = live;
     live.access().createFirstAdmin();
   }

@@ -17,8 +17,8 @@ import io.raftkv.application.port.StateExport;
 import io.raftkv.application.shard.PinnedImages;
 import io.raftkv.application.shard.ShardedSnapshots;
 import io.raftkv.application.shard.ShardedStores;
-import io.raftkv.application.visit.ImageReply;
-import io.raftkv.application.visit.ImageVisit;
+import io.raftkv.application.visit.ImageRequest;
+import io.raftkv.application.visit.ImageResponse;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
@@ -26,10 +26,10 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.shard.ShardStep;
 import io.raftkv.domain.state.Lease;
-import io.raftkv.domain.state.ShardLayout;
+import io.raftkv.domain.state.SnapshotShards;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -52,14 +52,14 @@ final class ShardBackupsTest extends ShardsTestCase {
     super(true);
   }
 
-  private record Backup(Map<String, String> keys, ShardLayout layout, List<Lease> leases) {}
+  private record Backup(Map<String, String> keys, SnapshotShards layout, List<Lease> leases) {}
 
   /** Takes a backup. The action runs when the images are taken, and before they are written. */
   private Backup backup(Runnable meanwhile) {
     return backup(asked, meanwhile);
   }
 
-  private static Backup backup(LocalShards node, Runnable meanwhile) {
+  private static Backup backup(InMemoryGroups node, Runnable meanwhile) {
     List<Backup> written = new ArrayList<>();
     StateExport export =
         state -> {
@@ -76,7 +76,7 @@ final class ShardBackupsTest extends ShardsTestCase {
             throw new IOException("void");
           }
           assertEquals(state.view().keys(), keys.size());
-          written.add(new Backup(keys, ShardLayout.of(state.shards()), state.leases()));
+          written.add(new Backup(keys, SnapshotShards.of(state.shards()), state.leases()));
           return new Snapshot("s", 1, 1, keys.size(), 1, InputStream::nullInputStream);
         };
     BackupReply reply = new ShardedSnapshots(node, export).backup(Runnable::run).join();
@@ -137,9 +137,9 @@ final class ShardBackupsTest extends ShardsTestCase {
     for (String key : List.of("a", "m/1", "m/2", "m/3", "x")) {
       put(store(), key, "v".repeat(600_000));
     }
-    ShardEntry.Together kept = new ShardEntry.Together(range("m/1", "m/2"), 1 << 30);
-    step(new ShardStep.KeepTogether(kept));
-    step(new ShardStep.Add(range("x", "y"), Map.of("n9", "host:9")));
+    ShardEntry.NoSplitRange kept = new ShardEntry.NoSplitRange(range("m/1", "m/2"), 1 << 30);
+    step(new ShardCommand.KeepTogether(kept));
+    step(new ShardCommand.Add(range("x", "y"), Map.of("n9", "host:9")));
     Backup backup = backup(() -> {});
     assertEquals(Set.of("a", "m/1", "m/2", "m/3", "x"), backup.keys().keySet());
     assertTrue(backup.layout().held().isAll());
@@ -192,12 +192,12 @@ final class ShardBackupsTest extends ShardsTestCase {
   void aKeyStaysThatChangesItsLeaseBetweenTheImages() throws InterruptedException {
     split();
     rebind(1);
-    try (LocalShards node =
-        new LocalShards(
+    try (InMemoryGroups node =
+        new InMemoryGroups(
             groups,
             network ->
                 (address, visit, deadline) -> {
-                  if (!(visit.question() instanceof ImageVisit.Pin)) {
+                  if (!(visit.question() instanceof ImageRequest.Pin)) {
                     return network.ask(address, visit, deadline);
                   }
                   rebind(2);
@@ -218,13 +218,15 @@ final class ShardBackupsTest extends ShardsTestCase {
     PinnedImages images = new PinnedImages(groups, Duration.ofMillis(20));
     UUID id = UUID.randomUUID();
     assertInstanceOf(
-        ImageReply.Pinned.class,
-        images.answer(groups.first(), new ImageVisit.Pin(id, ReadConsistency.LINEARIZABLE)).join());
+        ImageResponse.Pinned.class,
+        images
+            .answer(groups.first(), new ImageRequest.Pin(id, ReadConsistency.LINEARIZABLE))
+            .join());
     await(
         "the image is gone",
         () ->
-            images.answer(groups.first(), new ImageVisit.Read(id, KeyRange.ALL)).join()
-                instanceof ImageReply.Gone);
+            images.answer(groups.first(), new ImageRequest.Read(id, KeyRange.ALL)).join()
+                instanceof ImageResponse.Gone);
   }
 
   @Test

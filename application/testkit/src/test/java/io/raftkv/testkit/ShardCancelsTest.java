@@ -12,16 +12,16 @@ import io.raftkv.application.api.Shards.Reply;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.shard.ShardMover;
-import io.raftkv.application.shard.ShardRules;
-import io.raftkv.application.shard.ShardTable;
+import io.raftkv.application.shard.BalancerOptions;
+import io.raftkv.application.shard.RangeTransferWorker;
+import io.raftkv.application.shard.ShardAdminService;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.state.KeyEntry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,13 +43,13 @@ import org.junit.jupiter.api.Test;
 /** Moves are cancelled at every step, while their source or their target has no quorum. */
 final class ShardCancelsTest extends ShardsTestCase {
   private static final KeyRange KEYS = range("m", "n");
-  private static final List<Class<? extends ShardStep>> STEPS =
+  private static final List<Class<? extends ShardCommand>> STEPS =
       List.of(
-          ShardStep.Advance.class,
-          ShardStep.Discard.class,
-          ShardStep.Adopt.class,
-          ShardStep.Release.class,
-          ShardStep.Hold.class);
+          ShardCommand.SetStage.class,
+          ShardCommand.Discard.class,
+          ShardCommand.Ingest.class,
+          ShardCommand.Release.class,
+          ShardCommand.Acquire.class);
 
   private final long seed = Long.getLong("raftkv.seed", 1);
   private final Random random = new Random(seed);
@@ -57,11 +57,12 @@ final class ShardCancelsTest extends ShardsTestCase {
   private final Queue<String> results = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean wasServedTwice = new AtomicBoolean();
   private final AtomicInteger tasks = new AtomicInteger();
-  private final ShardMover quick = new ShardMover(groups, Duration.ofMillis(1), logged::add);
-  private final ShardTable table =
-      new ShardTable(
+  private final RangeTransferWorker quick =
+      new RangeTransferWorker(groups, Duration.ofMillis(1), logged::add);
+  private final ShardAdminService table =
+      new ShardAdminService(
           groups,
-          new ShardRules(1, 1, Duration.ZERO, Duration.ZERO, 0, 0, Duration.ZERO),
+          new BalancerOptions(1, 1, Duration.ZERO, Duration.ZERO, 0, 0, Duration.ZERO),
           results::add);
 
   private void moveUntil(String what, BooleanSupplier holds) {
@@ -108,18 +109,18 @@ final class ShardCancelsTest extends ShardsTestCase {
   /** Begins to merge the shard of the keys, or to give them one. */
   private Shard begin(long neighbour) {
     Shard now = groups.map().shardOf(Key.of("m"));
-    ShardStep step =
+    ShardCommand step =
         now == null || now.id() == neighbour
-            ? new ShardStep.Add(KEYS, Map.of("n1", "host:1"))
-            : new ShardStep.Merge(now.id(), random.nextBoolean() ? neighbour : 0);
-    long id = assertInstanceOf(Outcome.ShardStepDone.class, step(step)).number();
+            ? new ShardCommand.Add(KEYS, Map.of("n1", "host:1"))
+            : new ShardCommand.Merge(now.id(), random.nextBoolean() ? neighbour : 0);
+    long id = assertInstanceOf(Outcome.ShardCommandApplied.class, step(step)).number();
     await("the group is open", () -> groups.of(id) != null);
     return Objects.requireNonNull(groups.map().find(id));
   }
 
   /** Runs the move until it takes a random step. The group loses its quorum with that step. */
   private void failDuring(Shard move, long failing) {
-    Class<? extends ShardStep> kind = STEPS.get(random.nextInt(STEPS.size()));
+    Class<? extends ShardCommand> kind = STEPS.get(random.nextInt(STEPS.size()));
     boolean isLost = random.nextBoolean();
     AtomicBoolean hasFailed = new AtomicBoolean();
     for (long id : new HashSet<>(List.of(0L, move.source(), move.target()))) {
@@ -129,7 +130,7 @@ final class ShardCancelsTest extends ShardsTestCase {
             // The target is asked first, since the source never serves again after it.
             wasServedTwice.compareAndSet(false, serves(move.target()) && serves(move.source()));
             if (hasFailed.get()
-                || !(batch.commands().getFirst() instanceof Command.ForShards(ShardStep step))
+                || !(batch.commands().getFirst() instanceof Command.ShardOp(ShardCommand step))
                 || !kind.isInstance(step)) {
               return null;
             }
@@ -187,8 +188,8 @@ final class ShardCancelsTest extends ShardsTestCase {
   @Test
   void aNewLeaderLeavesTimeForAPendingCancellation() throws InterruptedException {
     long id = split(KEYS);
-    step(new ShardStep.Merge(id, 0));
-    ShardMover elected = new ShardMover(groups, Duration.ofDays(1), logged::add);
+    step(new ShardCommand.Merge(id, 0));
+    RangeTransferWorker elected = new RangeTransferWorker(groups, Duration.ofDays(1), logged::add);
     List<Runnable> moves = new ArrayList<>();
     groups.quorum(id, false);
     elected.start(moves::add);
@@ -196,7 +197,7 @@ final class ShardCancelsTest extends ShardsTestCase {
     await(
         "a node that has led all the time would move the keys",
         () -> {
-          new ShardMover(groups, Duration.ofDays(1), logged::add).start(moves::add);
+          new RangeTransferWorker(groups, Duration.ofDays(1), logged::add).start(moves::add);
           return !moves.isEmpty();
         });
     moves.clear();

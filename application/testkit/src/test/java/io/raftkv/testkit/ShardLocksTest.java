@@ -11,7 +11,7 @@ import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.Watches;
 import io.raftkv.application.lock.KeyLocks;
-import io.raftkv.application.rooted.Root;
+import io.raftkv.application.rooted.Namespace;
 import io.raftkv.application.shard.ShardedWatches;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.command.Command;
@@ -71,7 +71,7 @@ final class ShardLocksTest extends ShardsTestCase {
   @Test
   void aQueueInTwoShardsIsRefused() throws Exception {
     var _ = split(range("n/job/5", "p"));
-    Root root = Root.of(Key.of("n/"));
+    Namespace root = Namespace.of(Key.of("n/"));
     Locks rooted = new KeyLocks(root.over(store()), root.over(watches));
 
     assertEquals(LockReply.divided(), acquire(locks, NAME).join());

@@ -11,25 +11,25 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.shard.DirectorySpread;
-import io.raftkv.application.shard.ShardRules;
-import io.raftkv.application.shard.ShardTable;
+import io.raftkv.application.shard.AuthStatePropagator;
+import io.raftkv.application.shard.BalancerOptions;
+import io.raftkv.application.shard.ShardAdminService;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
-import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,9 +55,9 @@ final class ShardMovesTest extends ShardsTestCase {
   private static final AppendReply NO_QUORUM = new AppendReply.Refused(Refusal.NO_LEADER);
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final ShardTable table =
-      new ShardTable(
-          groups, new ShardRules(1, 1, Duration.ZERO, Duration.ZERO, 0, 0, Duration.ZERO));
+  private final ShardAdminService table =
+      new ShardAdminService(
+          groups, new BalancerOptions(1, 1, Duration.ZERO, Duration.ZERO, 0, 0, Duration.ZERO));
 
   @AfterEach
   void stopMoves() {
@@ -68,7 +68,8 @@ final class ShardMovesTest extends ShardsTestCase {
   private long add(KeyRange range) {
     long id =
         assertInstanceOf(
-                Outcome.ShardStepDone.class, step(new ShardStep.Add(range, Map.of("n1", "host:1"))))
+                Outcome.ShardCommandApplied.class,
+                step(new ShardCommand.Add(range, Map.of("n1", "host:1"))))
             .number();
     await("the group is open", () -> groups.of(id) != null);
     groups.fail(
@@ -81,9 +82,10 @@ final class ShardMovesTest extends ShardsTestCase {
     return id;
   }
 
-  private static boolean has(CommandBatch batch, Class<? extends ShardStep> kind) {
+  private static boolean has(CommandBatch batch, Class<? extends ShardCommand> kind) {
     return batch.commands().stream()
-        .anyMatch(one -> one instanceof Command.ForShards(ShardStep step) && kind.isInstance(step));
+        .anyMatch(
+            one -> one instanceof Command.ShardOp(ShardCommand step) && kind.isInstance(step));
   }
 
   private void moveUntil(String what, BooleanSupplier holds) {
@@ -100,7 +102,7 @@ final class ShardMovesTest extends ShardsTestCase {
   }
 
   /** Runs the moves until a group refuses a step of this kind, as it does until further notice. */
-  private void stallAt(long group, Class<? extends ShardStep> kind) {
+  private void stallAt(long group, Class<? extends ShardCommand> kind) {
     AtomicBoolean isStalled = new AtomicBoolean();
     groups.fail(
         group,
@@ -149,8 +151,8 @@ final class ShardMovesTest extends ShardsTestCase {
     groups.fail(
         0,
         batch -> {
-          hasCopied.compareAndSet(false, has(batch, ShardStep.Release.class));
-          return has(batch, ShardStep.Release.class) ? NO_QUORUM : null;
+          hasCopied.compareAndSet(false, has(batch, ShardCommand.Release.class));
+          return has(batch, ShardCommand.Release.class) ? NO_QUORUM : null;
         });
     moveUntil("the keys are copied", hasCopied::get);
     put(store(), "m1", "small");
@@ -168,11 +170,11 @@ final class ShardMovesTest extends ShardsTestCase {
     groups.fail(
         id,
         batch -> {
-          if (late.isEmpty() && has(batch, ShardStep.Discard.class)) {
+          if (late.isEmpty() && has(batch, ShardCommand.Discard.class)) {
             late.addAll(batch.commands());
             return new AppendReply.Unknown("no answer");
           }
-          return has(batch, ShardStep.Hold.class) ? NO_QUORUM : null;
+          return has(batch, ShardCommand.Acquire.class) ? NO_QUORUM : null;
         });
     moveUntil("the release", () -> !state(0).territory().holds(Key.of("m1")));
     var _ = Objects.requireNonNull(groups.of(id)).commit().submit(late.element()).join();
@@ -186,7 +188,7 @@ final class ShardMovesTest extends ShardsTestCase {
     put(store(), "m1", "1");
     put(store(), "x1", "2");
     long stalled = add(range("m", "n"));
-    stallAt(stalled, ShardStep.Adopt.class);
+    stallAt(stalled, ShardCommand.Ingest.class);
     finish(add(range("x", "y")));
     groups.fail(stalled, _ -> null);
     finish(stalled);
@@ -203,20 +205,21 @@ final class ShardMovesTest extends ShardsTestCase {
     var _ =
         commit
             .submit(
-                new Command.ForClaims(
-                    new ClaimStep.Take(stuck, 9, KeyRanges.of(List.of(range("m", "n"))))))
+                new Command.TwoPhaseOp(
+                    new TwoPhaseCommand.Prepare(stuck, 9, KeyRanges.of(List.of(range("m", "n"))))))
             .join();
     AtomicInteger releases = new AtomicInteger();
     groups.fail(
         0,
         batch -> {
-          releases.addAndGet(has(batch, ShardStep.Release.class) ? 1 : 0);
+          releases.addAndGet(has(batch, ShardCommand.Release.class) ? 1 : 0);
           return null;
         });
     moveUntil("the first release", () -> releases.get() > 0);
     finish(add(range("x", "y")));
     assertEquals(2, releases.get(), "each release pauses the transactions of the group");
-    var _ = commit.submit(new Command.ForClaims(new ClaimStep.Settle(stuck, List.of()))).join();
+    var _ =
+        commit.submit(new Command.TwoPhaseOp(new TwoPhaseCommand.Resolve(stuck, List.of()))).join();
     finish(id);
   }
 
@@ -226,13 +229,13 @@ final class ShardMovesTest extends ShardsTestCase {
     long unbegun = add(range("m", "n"));
     assertEquals(new Shards.Reply.Begun(unbegun), cancel(unbegun));
     long id = add(range("m", "n"));
-    stallAt(id, ShardStep.Adopt.class);
+    stallAt(id, ShardCommand.Ingest.class);
     long attempt = groups.map().live().getFirst().attempt();
     assertEquals(new Shards.Reply.Begun(id), table.change(new Shards.Merge(id, 0)).join());
     assertEquals(List.of(), groups.map().all());
     assertInstanceOf(
-        Outcome.ShardStepRefused.class,
-        step(new ShardStep.Release(attempt, new Move(id, false), range("m", "n"))));
+        Outcome.ShardCommandRejected.class,
+        step(new ShardCommand.Release(attempt, new RangeTransfer(id, false), range("m", "n"))));
     finish(add(range("m", "n")));
     assertEquals(Value.of("1"), get("m1"));
   }
@@ -243,7 +246,7 @@ final class ShardMovesTest extends ShardsTestCase {
     long upper = add(range("t", "z"));
     var _ = add(range("m", "t"));
     long lower = add(range("a", "c"));
-    stallAt(upper, ShardStep.Discard.class);
+    stallAt(upper, ShardCommand.Discard.class);
     finish(lower);
     assertEquals(new Shards.Reply.Begun(upper), cancel(upper));
     assertEquals(List.of(lower, host), groups.map().live().stream().map(Shard::id).toList());
@@ -255,17 +258,17 @@ final class ShardMovesTest extends ShardsTestCase {
     long into = split(range("a", "m"));
     long id = split(range("m", "n"));
     put(store(), "m1", "1");
-    groups.fail(id, batch -> has(batch, ShardStep.Release.class) ? NO_QUORUM : null);
-    step(new ShardStep.Merge(id, into));
+    groups.fail(id, batch -> has(batch, ShardCommand.Release.class) ? NO_QUORUM : null);
+    step(new ShardCommand.Merge(id, into));
     moveUntil("the copy", () -> state(into).view().keys() == 1);
     assertEquals(new Shards.Reply.Begun(id), cancel(id));
     groups.fail(id, _ -> null);
     assertInstanceOf(
-        Outcome.ShardStepRefused.class,
-        step(new ShardStep.Advance(id, Shard.Stage.RETURNING, true)));
+        Outcome.ShardCommandRejected.class,
+        step(new ShardCommand.SetStage(id, Shard.Stage.RETURNING, true)));
     moveUntil("the copy is deleted", () -> state(into).view().keys() == 0);
     put(store(), "m1", "2");
-    step(new ShardStep.Merge(id, 0));
+    step(new ShardCommand.Merge(id, 0));
     finish(id);
     assertEquals(Value.of("2"), get("m1"));
   }
@@ -286,7 +289,7 @@ final class ShardMovesTest extends ShardsTestCase {
   void aMergeThatIsCancelledWhileItWaitsDoesNotBeginAgain() throws InterruptedException {
     long id = split(range("m", "n"));
     long neighbour = split(range("n", "p"));
-    step(new ShardStep.Merge(id, 0));
+    step(new ShardCommand.Merge(id, 0));
     List<Runnable> waiting = tasks(1);
     assertEquals(new Shards.Reply.Begun(id), cancel(id));
     merge(neighbour, id);
@@ -298,7 +301,7 @@ final class ShardMovesTest extends ShardsTestCase {
     groups.fail(
         0,
         batch ->
-            has(batch, ShardStep.KeepLapsed.class) || has(batch, ShardStep.Renumber.class)
+            has(batch, ShardCommand.KeepExpired.class) || has(batch, ShardCommand.Renumber.class)
                 ? new AppendReply.Refused(Refusal.UPGRADING)
                 : null);
   }
@@ -309,7 +312,7 @@ final class ShardMovesTest extends ShardsTestCase {
     List<Long> ids = List.of(split(range("m", "n")), split(range("x", "y")));
     List<Runnable> moves = new ArrayList<>();
     for (long id : ids) { // one by one, because moves of the same age fall due in any order
-      step(new ShardStep.Merge(id, 0));
+      step(new ShardCommand.Merge(id, 0));
       moves.addAll(tasks(1));
     }
     long attempt = state(0).territory().attempt();
@@ -327,7 +330,7 @@ final class ShardMovesTest extends ShardsTestCase {
     groups.fail(
         id,
         batch ->
-            has(batch, ShardStep.Hold.class) && !isLost.getAndSet(true)
+            has(batch, ShardCommand.Acquire.class) && !isLost.getAndSet(true)
                 ? new AppendReply.Unknown("no answer")
                 : null);
     finish(id);
@@ -338,7 +341,7 @@ final class ShardMovesTest extends ShardsTestCase {
   void aMoveWhoseKeysWereReleasedHasToEnd() {
     put(store(), "m1", "1");
     long id = add(range("m", "n"));
-    stallAt(id, ShardStep.Hold.class);
+    stallAt(id, ShardCommand.Acquire.class);
     assertEquals(
         "keys_handed_over",
         assertInstanceOf(
@@ -384,8 +387,8 @@ final class ShardMovesTest extends ShardsTestCase {
     // New users get the names of the old ones, and a node without the shard passes that on.
     IntStream.range(0, 300).forEach(i -> change(new AccessChange.DeleteUser(new UUID(0, i))));
     addUsers(300, 600);
-    try (LocalShards other = new LocalShards(groups)) {
-      assertTrue(new DirectorySpread(other).tellAll().join());
+    try (InMemoryGroups other = new InMemoryGroups(groups)) {
+      assertTrue(new AuthStatePropagator(other).tellAll().join());
     }
     assertEquals(300, state(id).directory().users().size());
     assertEquals(state(0).directory().entries(), state(id).directory().entries());

@@ -12,8 +12,8 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.shard.ShardStep;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,8 @@ final class ShardQuotaTest extends ShardsTestCase {
     Objects.requireNonNull(groups.of(split(range("m", "n")))).store().limit(0);
     assertRefused(Refusal.STORE_FULL);
 
-    var _ = step(new ShardStep.KeepTogether(new ShardEntry.Together(range("m", "n"), 4_000)));
+    var _ =
+        step(new ShardCommand.KeepTogether(new ShardEntry.NoSplitRange(range("m", "n"), 4_000)));
     assertRefused(Refusal.OVER_QUOTA);
 
     groups.first().store().limit(3_000);

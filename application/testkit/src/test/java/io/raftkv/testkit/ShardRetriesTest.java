@@ -12,8 +12,8 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.shard.ShardedStores;
-import io.raftkv.application.visit.Visit;
-import io.raftkv.application.visit.VisitReply;
+import io.raftkv.application.visit.ShardRequest;
+import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
@@ -54,8 +54,8 @@ final class ShardRetriesTest extends ShardsTestCase {
    */
   private <T> T behind(int entries, Function<KeyValueStore, CompletableFuture<T>> request) {
     AtomicReference<Runnable> catchUp = new AtomicReference<>(() -> {});
-    try (LocalShards node =
-        new LocalShards(
+    try (InMemoryGroups node =
+        new InMemoryGroups(
             groups,
             network ->
                 (address, visit, deadline) ->
@@ -125,13 +125,14 @@ final class ShardRetriesTest extends ShardsTestCase {
     putAll("a", "m1", "x1");
     split(range("m", "n"));
     long last = split(range("x", "y"));
-    try (LocalShards node =
-        new LocalShards(
+    try (InMemoryGroups node =
+        new InMemoryGroups(
             groups,
             network ->
                 (address, visit, deadline) ->
-                    visit.shard() == last && visit.question() instanceof Visit.Request request
-                        ? CompletableFuture.<VisitReply>completedFuture(
+                    visit.shard() == last
+                            && visit.question() instanceof ShardRequest.Execute request
+                        ? CompletableFuture.<ShardResponse>completedFuture(
                             request.call().refused(Refusal.OVERLOADED))
                         : network.ask(address, visit, deadline))) {
       assertEquals(

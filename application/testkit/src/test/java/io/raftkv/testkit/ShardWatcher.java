@@ -45,12 +45,12 @@ final class ShardWatcher {
   }
 
   /** Begins now, and waits for the first signal. */
-  ShardWatcher begin(LocalShards node) {
+  ShardWatcher begin(InMemoryGroups node) {
     return open(node, 0, false, null);
   }
 
   /** Continues after the last signal. */
-  ShardWatcher resume(LocalShards node) {
+  ShardWatcher resume(InMemoryGroups node) {
     disconnect();
     ResumeToken last = token;
     return last == null
@@ -58,7 +58,7 @@ final class ShardWatcher {
         : open(node, 0, false, ResumeTokens.parse(ResumeTokens.text(last, range), range));
   }
 
-  ShardWatcher open(LocalShards node, long start, boolean initial, @Nullable ResumeToken after) {
+  ShardWatcher open(InMemoryGroups node, long start, boolean initial, @Nullable ResumeToken after) {
     Connection next = new Connection();
     connection = next;
     next.watch.complete(

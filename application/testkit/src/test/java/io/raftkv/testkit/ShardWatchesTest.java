@@ -12,23 +12,23 @@ import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.shard.LeaseCopies;
 import io.raftkv.application.shard.ShardedWatches;
-import io.raftkv.application.visit.Neighbours;
-import io.raftkv.application.visit.Visit;
-import io.raftkv.application.visit.VisitReply;
-import io.raftkv.application.visit.WatchReply;
-import io.raftkv.application.visit.WatchVisit;
+import io.raftkv.application.visit.FeedRequest;
+import io.raftkv.application.visit.FeedResponse;
+import io.raftkv.application.visit.ShardRequest;
+import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.application.visit.ShardTransport;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.domain.access.AuthRevision;
 import io.raftkv.domain.access.Denial;
-import io.raftkv.domain.access.DirectoryHead;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.state.Retention;
 import java.time.Duration;
 import java.util.List;
@@ -50,12 +50,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ShardWatchesTest extends ShardsTestCase {
   private final AtomicInteger answersToLose = new AtomicInteger();
   private final AtomicLong fetchedBytes = new AtomicLong();
-  private final Queue<Visit.Question> questions = new ConcurrentLinkedQueue<>();
+  private final Queue<ShardRequest.Body> questions = new ConcurrentLinkedQueue<>();
   private volatile String deadAddress = "";
-  private final LocalShards distant = new LocalShards(groups, this::withFaults);
+  private final InMemoryGroups distant = new InMemoryGroups(groups, this::withFaults);
 
-  private Neighbours withFaults(Neighbours network) {
-    VisitReply lost = new VisitReply.Lost(true, "by the test");
+  private ShardTransport withFaults(ShardTransport network) {
+    ShardResponse lost = new ShardResponse.NoResponse(true, "by the test");
     return (address, visit, deadline) -> {
       questions.add(visit.question());
       return network
@@ -73,12 +73,12 @@ final class ShardWatchesTest extends ShardsTestCase {
     };
   }
 
-  private static long valueBytes(VisitReply reply) {
-    return reply instanceof WatchReply.Notes(var notes)
+  private static long valueBytes(ShardResponse reply) {
+    return reply instanceof FeedResponse.Events(var notes)
         ? notes.stream()
             .mapToLong(
                 note ->
-                    note instanceof WatchReply.Note.Piece piece
+                    note instanceof FeedResponse.FeedEvent.Fragment piece
                             && !piece.change().now().isTombstone()
                         ? piece.change().now().value().size()
                         : 0)
@@ -154,7 +154,7 @@ final class ShardWatchesTest extends ShardsTestCase {
     assertEquals(WatchSignal.Compacted.OVER_SHARDS, watcher.resume(distant).ended);
     for (long shard : List.of(id, 77L)) {
       ResumeToken foreign =
-          new ResumeToken(List.of(new ResumeToken.Mark(shard, 9_999, 0)), List.of());
+          new ResumeToken(List.of(new ResumeToken.ShardPosition(shard, 9_999, 0)), List.of());
       assertEquals(
           WatchSignal.Compacted.OVER_SHARDS,
           new ShardWatcher(KeyRange.ALL).open(distant, 0, false, foreign).ended);
@@ -184,8 +184,8 @@ final class ShardWatchesTest extends ShardsTestCase {
   void aWatchDoesNotWaitForAGroupThatHasNotFormed() {
     write("m", "1");
     assertInstanceOf(
-        Outcome.ShardStepDone.class,
-        step(new ShardStep.Add(range("m", "p"), Map.of("n9", "host:9"))));
+        Outcome.ShardCommandApplied.class,
+        step(new ShardCommand.Add(range("m", "p"), Map.of("n9", "host:9"))));
     ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(groups);
     write("m", "2");
     assertEquals(List.of("m=2"), watcher.await(1));
@@ -242,8 +242,8 @@ final class ShardWatchesTest extends ShardsTestCase {
     assertEquals(List.of("m/a=1"), watcher.await(1));
     assertEquals(0, answersToLose.get());
     assertInstanceOf(
-        Outcome.ShardStepDone.class,
-        step(new ShardStep.Place(id, Map.of("n1", "host:1", "n3", "host:3"))));
+        Outcome.ShardCommandApplied.class,
+        step(new ShardCommand.SetReplicas(id, Map.of("n1", "host:1", "n3", "host:3"))));
     deadAddress = "host:1";
     write("m/a", "2");
     assertEquals(List.of("m/a=1", "m/a=2"), watcher.await(2));
@@ -350,9 +350,9 @@ final class ShardWatchesTest extends ShardsTestCase {
   void aChangeWaitsUntilTheNodeKnowsTheRightsThatItsShardKnew() throws Exception {
     long id = split();
     ShardWatcher watcher = new ShardWatcher(KeyRange.ALL).begin(distant);
-    ShardStep ahead = new ShardStep.AdoptDirectory(List.of(new DirectoryHead(1)));
+    ShardCommand ahead = new ShardCommand.InstallAuthState(List.of(new AuthRevision(1)));
     var _ =
-        Objects.requireNonNull(groups.of(id)).commit().submit(new Command.ForShards(ahead)).join();
+        Objects.requireNonNull(groups.of(id)).commit().submit(new Command.ShardOp(ahead)).join();
     var _ = watcher.await(0);
     write("m/a", "1");
     await("the change is fetched", () -> fetchedBytes.get() > 0);
@@ -390,6 +390,6 @@ final class ShardWatchesTest extends ShardsTestCase {
     distant.first().watches().stop();
     await("the end", () -> watcher.ended != null);
     assertEquals(new WatchSignal.Refused(Refusal.SHUTTING_DOWN), watcher.ended);
-    assertTrue(questions.stream().anyMatch(WatchVisit.Unwatch.class::isInstance));
+    assertTrue(questions.stream().anyMatch(FeedRequest.Unwatch.class::isInstance));
   }
 }

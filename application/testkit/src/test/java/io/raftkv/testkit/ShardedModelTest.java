@@ -10,11 +10,11 @@ import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Transaction;
-import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -49,7 +49,7 @@ final class ShardedModelTest extends ShardsTestCase {
 
   @Test
   void transactionsMeanTheSame() throws InterruptedException {
-    try (LocalShards plain = new LocalShards()) {
+    try (InMemoryGroups plain = new InMemoryGroups()) {
       KeyValueStore model = plain.first().store();
       for (KeyValueStore store : List.of(model, store())) {
         store.leases().grant(Duration.ofHours(1), 7).join();
@@ -161,7 +161,7 @@ final class ShardedModelTest extends ShardsTestCase {
 
   private OrderedTransaction ordered(int depth) {
     return new OrderedTransaction(
-        some(2, () -> new Branches.Condition(keys(), relation(), version())),
+        some(2, () -> new TxnTree.Condition(keys(), relation(), version())),
         some(4, () -> operation(depth)),
         some(4, () -> operation(depth)));
   }
@@ -169,14 +169,14 @@ final class ShardedModelTest extends ShardsTestCase {
   private Operation operation(int depth) {
     return switch (random.nextInt(depth > 1 ? 0 : 1, 9)) {
       case 0 -> new Operation.Nested(ordered(depth - 1));
-      case 1 -> new Operation.Write(new Branches.Write.Delete(keys()));
+      case 1 -> new Operation.Write(new TxnTree.Write.Delete(keys()));
       case 2 ->
           new Operation.Write(
-              new Branches.Write.Rewrite(
+              new TxnTree.Write.Rewrite(
                   key(),
                   random.nextBoolean() ? null : Value.of("again"),
-                  random.nextBoolean() ? null : new Branches.Lifetime(0, lease())));
-      case 3, 4, 5 -> new Operation.Write(new Branches.Write.Put(anyPut(Precondition.NONE)));
+                  random.nextBoolean() ? null : new TxnTree.Lifetime(0, lease())));
+      case 3, 4, 5 -> new Operation.Write(new TxnTree.Write.Put(anyPut(Precondition.NONE)));
       default -> new Operation.Read(keys(), random.nextBoolean(), 1 + random.nextInt(5), true);
     };
   }

@@ -225,8 +225,8 @@ final class ShardsTest extends ShardsTestCase {
     long with = split();
     split(range("x", "y"));
     Set<Long> visited = ConcurrentHashMap.newKeySet();
-    try (LocalShards node =
-        new LocalShards(
+    try (InMemoryGroups node =
+        new InMemoryGroups(
             groups,
             network ->
                 (address, visit, deadline) -> {

@@ -11,7 +11,7 @@ import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.shard.ShardMover;
+import io.raftkv.application.shard.RangeTransferWorker;
 import io.raftkv.application.shard.ShardedStores;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -19,7 +19,7 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.state.StateMachine;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
@@ -39,11 +39,11 @@ abstract class ShardsTestCase {
   static final Caller ANYBODY = new Caller.Unchecked(Origin.of("127.0.0.1", true, "r1"));
   private static final KeyRange MOVED = KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8));
 
-  final LocalShards groups = new LocalShards();
-  final LocalShards asked; // the node that clients use
+  final InMemoryGroups groups = new InMemoryGroups();
+  final InMemoryGroups asked; // the node that clients use
   private final ShardedStores stores;
   final Queue<String> logged = new ConcurrentLinkedQueue<>();
-  ShardMover mover = new ShardMover(groups, Duration.ofMillis(100), logged::add);
+  RangeTransferWorker mover = new RangeTransferWorker(groups, Duration.ofMillis(100), logged::add);
 
   /** Creates a case in which clients use a node that has all shards. */
   ShardsTestCase() {
@@ -56,7 +56,7 @@ abstract class ShardsTestCase {
    * @param isDistant whether clients use a node that must ask another one about shards
    */
   ShardsTestCase(boolean isDistant) {
-    asked = isDistant ? new LocalShards(groups) : groups;
+    asked = isDistant ? new InMemoryGroups(groups) : groups;
     stores = new ShardedStores(asked);
   }
 
@@ -103,10 +103,10 @@ abstract class ShardsTestCase {
     return group.stateMachine();
   }
 
-  Outcome step(ShardStep step) {
+  Outcome step(ShardCommand step) {
     return assertInstanceOf(
             WriteReply.Applied.class,
-            groups.first().commit().submit(new Command.ForShards(step)).join())
+            groups.first().commit().submit(new Command.ShardOp(step)).join())
         .outcome();
   }
 
@@ -117,7 +117,8 @@ abstract class ShardsTestCase {
   long split(KeyRange range) throws InterruptedException {
     long id =
         assertInstanceOf(
-                Outcome.ShardStepDone.class, step(new ShardStep.Add(range, Map.of("n1", "host:1"))))
+                Outcome.ShardCommandApplied.class,
+                step(new ShardCommand.Add(range, Map.of("n1", "host:1"))))
             .number();
     await("the group is open", () -> groups.of(id) != null);
     awaitMove(id);
@@ -129,7 +130,7 @@ abstract class ShardsTestCase {
   }
 
   void merge(long id, long into) throws InterruptedException {
-    assertInstanceOf(Outcome.ShardStepDone.class, step(new ShardStep.Merge(id, into)));
+    assertInstanceOf(Outcome.ShardCommandApplied.class, step(new ShardCommand.Merge(id, into)));
     awaitMove(id);
   }
 

@@ -83,7 +83,7 @@ final class ShardsUnderLoadTest extends ShardsTestCase {
     assertEquals(6 * ROUNDS, logged.size(), logged.toString());
   }
 
-  private LocalShards node(int turn) {
+  private InMemoryGroups node(int turn) {
     return turn % 2 == 0 ? groups : asked;
   }
 

@@ -10,8 +10,8 @@ import io.raftkv.application.api.Watch;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
-import io.raftkv.application.shard.ShardRules;
-import io.raftkv.application.shard.ShardTable;
+import io.raftkv.application.shard.BalancerOptions;
+import io.raftkv.application.shard.ShardAdminService;
 import io.raftkv.application.shard.ShardedStores;
 import io.raftkv.application.shard.ShardedWatches;
 import io.raftkv.application.watch.WatchPermit;
@@ -153,9 +153,9 @@ final class StaleShardReadsTest extends ShardsTestCase {
 
   @Test
   void theListOfShardsDoesNotGoBackWithAReplica() {
-    ShardTable table =
-        new ShardTable(
-            groups, new ShardRules(1, 1, Duration.ZERO, Duration.ZERO, 0, 0, Duration.ZERO));
+    ShardAdminService table =
+        new ShardAdminService(
+            groups, new BalancerOptions(1, 1, Duration.ZERO, Duration.ZERO, 0, 0, Duration.ZERO));
     put(elsewhere(), "m/a", "new");
     long revision = state(shard).view().revision();
     assertEquals(revision, table.list().getLast().revision());

@@ -18,7 +18,7 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.state.Retention;
 import java.time.Instant;
 import java.util.List;
@@ -38,8 +38,8 @@ final class TenantHistoryTest {
 
   private final AtomicLong millis = new AtomicLong(1_700_000_000_000L);
   private volatile CompletableFuture<?> delays = CompletableFuture.completedFuture(null);
-  private final LiveStore live =
-      new LiveStore(
+  private final TestStore live =
+      new TestStore(
           ScriptedLog::new,
           () -> delays.thenCompose(_ -> ReadBarrier.ALONE.reach()),
           new Retention(1_000, HISTORY_BYTES),
@@ -165,10 +165,11 @@ final class TenantHistoryTest {
     CompletableFuture<WriteReply> delayed = firstDelayed(flood(acme));
 
     KeyRange other = KeyRange.prefix(new byte[] {'x'});
-    for (ShardStep step :
+    for (ShardCommand step :
         List.of(
-            new ShardStep.Add(other, Map.of("n1", "host:1")), new ShardStep.Discard(1, other, 1))) {
-      assertAtOnce(live.groupCommit().submit(new Command.ForShards(step)));
+            new ShardCommand.Add(other, Map.of("n1", "host:1")),
+            new ShardCommand.Discard(1, other, 1))) {
+      assertAtOnce(live.groupCommit().submit(new Command.ShardOp(step)));
     }
     assertTrue(live.machine().territory().holds(Key.of("t/acme/k")));
     delays.complete(null);

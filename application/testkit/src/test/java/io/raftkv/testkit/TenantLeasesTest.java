@@ -23,16 +23,16 @@ import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
-import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.state.Retention;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -49,8 +49,8 @@ final class TenantLeasesTest {
   private static final Key KEY = Key.of("k");
 
   private volatile boolean hasOldMember;
-  private final LiveStore live =
-      new LiveStore(this::log, new Retention(1_000, 1 << 24), InstantSource.system());
+  private final TestStore live =
+      new TestStore(this::log, new Retention(1_000, 1 << 24), InstantSource.system());
   private final ScopedCallers callers = new ScopedCallers(live);
   private final Caller.Known betaUser = callers.caller("beta", Role.WRITE, root("t/beta/"));
   private final KeyValueStore beta = live.access().access().store(betaUser);
@@ -71,7 +71,7 @@ final class TenantLeasesTest {
 
   private static boolean namesOwner(Object batch) {
     return ((CommandBatch) batch).commands().getFirst()
-            instanceof Command.SentBy(_, Command.GrantLease grant)
+            instanceof Command.Authenticated(_, Command.GrantLease grant)
         && grant.owner() != null;
   }
 
@@ -109,7 +109,7 @@ final class TenantLeasesTest {
         Outcome.Written.class, assertInstanceOf(WriteReply.Applied.class, reply).outcome());
   }
 
-  private static OrderedTransaction writing(Branches.Write write) {
+  private static OrderedTransaction writing(TxnTree.Write write) {
     return new OrderedTransaction(
         List.of(), List.of(new OrderedTransaction.Operation.Write(write)), List.of());
   }
@@ -131,9 +131,9 @@ final class TenantLeasesTest {
     OrderedTransaction nested =
         new OrderedTransaction(
             List.of(),
-            List.of(new OrderedTransaction.Operation.Nested(writing(new Branches.Write.Put(put)))),
+            List.of(new OrderedTransaction.Operation.Nested(writing(new TxnTree.Write.Put(put)))),
             List.of());
-    Branches.Write rewrite = new Branches.Write.Rewrite(key, null, new Branches.Lifetime(0, id));
+    TxnTree.Write rewrite = new TxnTree.Write.Rewrite(key, null, new TxnTree.Lifetime(0, id));
     for (OrderedTransaction ordered : List.of(nested, writing(rewrite))) {
       assertEquals(new OrderedTxnReply.Failed(NOT_FOUND), store.txn(ordered, null).join());
     }
@@ -185,7 +185,7 @@ final class TenantLeasesTest {
 
     assertEquals(
         new WriteReply.Denied(Denial.SCOPE),
-        live.groupCommit().submit(new Command.SentBy(betaUser.authority(), revoke)).join());
+        live.groupCommit().submit(new Command.Authenticated(betaUser.authority(), revoke)).join());
   }
 
   @Test
@@ -211,7 +211,7 @@ final class TenantLeasesTest {
     assertOutOfReach(beta, KEY, id);
     attach(beta, ofBeta);
     // A group with a loan cannot tell whose the lease is, so a page can consist of foreign leases.
-    Command lend = new Command.ForShards(new ShardStep.Lend(1, List.of(id)));
+    Command lend = new Command.ShardOp(new ShardCommand.RegisterLeases(1, List.of(id)));
     var _ = live.groupCommit().submit(lend).join();
     assertEquals(List.of(ofBeta), listed(beta, 1));
     assertEquals(List.of(id), listed(acme, 100));

@@ -14,8 +14,8 @@ import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.LockReply;
 import io.raftkv.application.api.Locks;
-import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.StoreStatistics;
@@ -26,8 +26,8 @@ import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.edge.Admission;
-import io.raftkv.application.edge.Entrance;
-import io.raftkv.application.edge.VisibleFigures;
+import io.raftkv.application.edge.AdmissionControl;
+import io.raftkv.application.edge.StatusFilter;
 import io.raftkv.application.port.RateLimiter;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
@@ -40,9 +40,9 @@ import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.shard.ShardStep;
-import io.raftkv.domain.state.Footprint;
+import io.raftkv.domain.state.MemoryEstimate;
 import io.raftkv.domain.state.RequestLimits;
 import io.raftkv.domain.state.Retention;
 import java.time.Duration;
@@ -63,19 +63,19 @@ final class TenantQuotaTest {
   private static final int QUOTA = 4_000;
   private static final WriteReply FULL = new WriteReply.Refused(Refusal.OVER_QUOTA);
 
-  private final LiveStore live =
-      new LiveStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());
+  private final TestStore live =
+      new TestStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());
   private final ScopedCallers callers = new ScopedCallers(live);
   private final AccessControl access = live.access().access();
   private final Caller.Known acme = callers.caller("acme", Role.WRITE, ACME);
   private final Caller beta = callers.caller("beta", Role.WRITE, Scope.rootedAt(Key.of("t/beta/")));
 
   TenantQuotaTest() {
-    for (ShardStep step :
+    for (ShardCommand step :
         List.of(
-            new ShardStep.Add(RANGE, Map.of("n1", "host:7000")),
-            new ShardStep.KeepTogether(new ShardEntry.Together(RANGE, QUOTA)))) {
-      var _ = live.groupCommit().submit(new Command.ForShards(step)).join();
+            new ShardCommand.Add(RANGE, Map.of("n1", "host:7000")),
+            new ShardCommand.KeepTogether(new ShardEntry.NoSplitRange(RANGE, QUOTA)))) {
+      var _ = live.groupCommit().submit(new Command.ShardOp(step)).join();
     }
   }
 
@@ -89,7 +89,7 @@ final class TenantQuotaTest {
   }
 
   private void fillWithLeases() {
-    for (int id = 1; id <= QUOTA / Footprint.LEASE_BYTES; id++) {
+    for (int id = 1; id <= QUOTA / MemoryEstimate.LEASE_BYTES; id++) {
       assertInstanceOf(LeaseReply.Done.class, grant(acme, id));
     }
   }
@@ -172,7 +172,7 @@ final class TenantQuotaTest {
     assertFalse(first.reply().isDone());
     first.cancel();
     var _ = first.reply().join();
-    assertEquals(2 * Footprint.LEASE_BYTES, access.bytesOutside(RANGE));
+    assertEquals(2 * MemoryEstimate.LEASE_BYTES, access.bytesOutside(RANGE));
   }
 
   @Test
@@ -217,8 +217,8 @@ final class TenantQuotaTest {
     var _ = put(beta, "a", null);
     var _ = grant(acme, 1);
     var _ = grant(beta, 2);
-    NodeInspection node =
-        new NodeInspection() {
+    NodeStatusProvider node =
+        new NodeStatusProvider() {
           @Override
           public NodeStatus status() {
             throw new UnsupportedOperationException();
@@ -230,14 +230,14 @@ final class TenantQuotaTest {
           }
         };
     Admission admitted =
-        new Entrance(access, RateLimiter.NONE).admit(acme, Action.READ_STATUS, "stats");
-    VisibleFigures figures = assertInstanceOf(Admission.Granted.class, admitted).figures();
+        new AdmissionControl(access, RateLimiter.NONE).admit(acme, Action.READ_STATUS, "stats");
+    StatusFilter figures = assertInstanceOf(Admission.Granted.class, admitted).figures();
 
     StoreStatistics seen = figures.statistics(node, Shards.ALONE).join();
 
     StoreStatistics.Cache none = new StoreStatistics.Cache(0, 0, 0, 0);
     assertEquals(
-        new StoreStatistics(0, 0, 0, 1, Footprint.LEASE_BYTES, QUOTA, 2, 0, "", none), seen);
+        new StoreStatistics(0, 0, 0, 1, MemoryEstimate.LEASE_BYTES, QUOTA, 2, 0, "", none), seen);
     assertEquals(List.of(), figures.shards(Shards.ALONE));
     assertInstanceOf(Decision.Denied.class, access.permit(acme, Action.READ_METRICS, "metrics"));
   }

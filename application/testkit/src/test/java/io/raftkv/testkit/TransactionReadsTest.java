@@ -8,11 +8,11 @@ import io.raftkv.application.api.OrderedTransaction.Operation;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.OrderedTxnReply.Result;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.domain.command.Branches.Write;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a transaction that was applied gets its reads, or is refused beforehand. */
 final class TransactionReadsTest {
-  private final LiveStore live =
-      new LiveStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());
+  private final TestStore live =
+      new TestStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());
 
   @AfterEach
   void close() {

@@ -16,14 +16,14 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.shard.ClaimRecovery;
+import io.raftkv.application.shard.IntentResolver;
 import io.raftkv.application.shard.ShardedStores;
-import io.raftkv.application.visit.Visit;
-import io.raftkv.application.visit.VisitReply;
-import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.application.visit.ShardRequest;
+import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -58,8 +58,8 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
       KEYS.stream().<Command.Change>map(TwoPhaseCommitTest::write).toList();
 
   private final AtomicLong nanos = new AtomicLong();
-  private final ClaimRecovery recovery =
-      new ClaimRecovery(groups, () -> nanos.addAndGet(ClaimRecovery.ABANDONED.toNanos()));
+  private final IntentResolver recovery =
+      new IntentResolver(groups, () -> nanos.addAndGet(IntentResolver.ABANDONED.toNanos()));
 
   @BeforeEach
   void giveEachKeyAShard() throws InterruptedException {
@@ -99,10 +99,10 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
   }
 
   /** Sends the batch from a node that fails before the first message that fits. */
-  private boolean sendUntil(Predicate<Visit> isFatal, @Nullable RequestId id) {
+  private boolean sendUntil(Predicate<ShardRequest> isFatal, @Nullable RequestId id) {
     AtomicBoolean failed = new AtomicBoolean();
-    try (LocalShards node =
-        new LocalShards(
+    try (InMemoryGroups node =
+        new InMemoryGroups(
             groups,
             network ->
                 (address, visit, deadline) -> {
@@ -119,9 +119,9 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
     }
   }
 
-  private static Predicate<Visit> step(Class<? extends ClaimStep> kind) {
+  private static Predicate<ShardRequest> step(Class<? extends TwoPhaseCommand> kind) {
     return visit ->
-        visit.question() instanceof Visit.Step(Command.ForClaims(var step))
+        visit.question() instanceof ShardRequest.Propose(Command.TwoPhaseOp(var step))
             && kind.isInstance(step);
   }
 
@@ -146,7 +146,7 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
 
   @Test
   void nobodyReadsTheOldValueAfterTheDecision() {
-    assertTrue(sendUntil(step(ClaimStep.Settle.class), null));
+    assertTrue(sendUntil(step(TwoPhaseCommand.Resolve.class), null));
     assertEquals(2, found(get("b")).version());
     CompletableFuture<ReadReply> read = get("d");
     CompletableFuture<PageReply> list =
@@ -184,12 +184,12 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
   @Test
   void aSlowNodeWhoseClaimsWereTakenAwayBeginsAnew() {
     AtomicBoolean once = new AtomicBoolean();
-    try (LocalShards node =
-        new LocalShards(
+    try (InMemoryGroups node =
+        new InMemoryGroups(
             groups,
             network ->
                 (address, visit, deadline) -> {
-                  if (step(ClaimStep.Commit.class).test(visit) && !once.getAndSet(true)) {
+                  if (step(TwoPhaseCommand.Commit.class).test(visit) && !once.getAndSet(true)) {
                     recover();
                     store().batch(BATCH, null).join();
                   }
@@ -205,8 +205,8 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
 
   @Test
   void aLostAnswerIsNeverReportedAsARefusal() {
-    try (LocalShards node =
-        new LocalShards(
+    try (InMemoryGroups node =
+        new InMemoryGroups(
             groups,
             network ->
                 (address, visit, deadline) ->
@@ -214,8 +214,8 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
                         .ask(address, visit, deadline)
                         .thenApply(
                             reply ->
-                                step(ClaimStep.Commit.class).test(visit)
-                                    ? new VisitReply.Lost(true, "lost")
+                                step(TwoPhaseCommand.Commit.class).test(visit)
+                                    ? new ShardResponse.NoResponse(true, "lost")
                                     : reply))) {
       assertInstanceOf(
           WriteReply.Unknown.class,
@@ -267,8 +267,9 @@ final class TwoPhaseCommitTest extends ShardsTestCase {
         .first()
         .commit()
         .submit(
-            new Command.ForClaims(
-                new ClaimStep.Take(new UUID(1, 1), 0, KeyRanges.of(List.of(range("a", "b"))))))
+            new Command.TwoPhaseOp(
+                new TwoPhaseCommand.Prepare(
+                    new UUID(1, 1), 0, KeyRanges.of(List.of(range("a", "b"))))))
         .join();
     int entries = groups.entries(0);
     await("the end is proposed again", () -> groups.entries(0) > entries + 1);

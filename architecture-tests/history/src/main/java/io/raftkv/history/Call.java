@@ -18,7 +18,7 @@ public sealed interface Call {
   record Put(String value, Precondition precondition) implements Write {
     @Override
     public String toString() {
-      return "put " + Words.encode(value) + condition(precondition);
+      return "put " + TokenEscaper.encode(value) + condition(precondition);
     }
   }
 

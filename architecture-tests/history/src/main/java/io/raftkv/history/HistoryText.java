@@ -113,7 +113,7 @@ public final class HistoryText {
       }
       long invoked = Long.parseLong(times.substring(0, dash));
       String returned = times.substring(dash + 1);
-      String key = Words.decode(word());
+      String key = TokenEscaper.decode(word());
       Call call = call();
       if (!accept("=")) {
         throw new IllegalArgumentException("= should come after the call");
@@ -129,7 +129,7 @@ public final class HistoryText {
     private Call call() {
       String verb = word();
       return switch (verb) {
-        case "put" -> new Call.Put(Words.decode(word()), condition());
+        case "put" -> new Call.Put(TokenEscaper.decode(word()), condition());
         case "delete" -> new Call.Delete(condition());
         case "read" -> new Call.Read();
         default -> throw new IllegalArgumentException("'" + verb + "' is no call");
@@ -160,7 +160,10 @@ public final class HistoryText {
         case "failed" -> new Reply.Failed(stated("version"), stated("revision"));
         case "found" ->
             new Reply.Found(
-                Words.decode(word()), stated("version"), stated("revision"), stated("store"));
+                TokenEscaper.decode(word()),
+                stated("version"),
+                stated("revision"),
+                stated("store"));
         case "absent" -> new Reply.Absent(stated("store"));
         default -> throw new IllegalArgumentException("'" + kind + "' is no reply");
       };

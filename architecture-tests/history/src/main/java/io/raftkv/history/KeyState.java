@@ -142,6 +142,7 @@ public record KeyState(
     return value == null
         ? "absent, " + store
         : "value %s, version %d, revision %d%s, %s"
-            .formatted(Words.encode(value), version, revision, exact ? "" : " or later", store);
+            .formatted(
+                TokenEscaper.encode(value), version, revision, exact ? "" : " or later", store);
   }
 }

@@ -14,7 +14,7 @@ import java.util.List;
  *   <li>The lease never comes back, and its keys end together.
  *   <li>The lease ends in time. Once its time to live has passed since the last renewal that could
  *       have reached a leader, it may live on for a grace period only. A new leader gives leases
- *       their full time again, so only the time of one {@link Reign} counts.
+ *       their full time again, so only the time of one {@link LeaderTenure} counts.
  * </ul>
  *
  * Thread-safe.
@@ -75,7 +75,7 @@ public final class LeaseHistory {
    * @param reigns the times during which one leader served without an interruption
    * @param grace the longest time by which a lease may outlive its time to live within a reign
    */
-  public synchronized List<String> faults(List<Reign> reigns, Duration grace) {
+  public synchronized List<String> faults(List<LeaderTenure> reigns, Duration grace) {
     List<String> faults = new ArrayList<>();
     long goneNanos = Long.MAX_VALUE; // the earliest time at which the lease was certainly gone
     for (Event event : events) {
@@ -99,7 +99,7 @@ public final class LeaseHistory {
   }
 
   /** Returns the longest time by which the lease was seen to outlive its time to live. */
-  public synchronized Duration overdue(List<Reign> reigns) {
+  public synchronized Duration overdue(List<LeaderTenure> reigns) {
     long longest = 0;
     for (Event event : events) {
       if (event instanceof Event.Seen) {
@@ -119,8 +119,8 @@ public final class LeaseHistory {
   }
 
   /** Returns for how long the leader of this moment should have ended the lease already. */
-  private long overdueNanos(long nanos, List<Reign> reigns) {
-    for (Reign reign : reigns) {
+  private long overdueNanos(long nanos, List<LeaderTenure> reigns) {
+    for (LeaderTenure reign : reigns) {
       if (reign.fromNanos() <= nanos && nanos <= reign.toNanos()) {
         long since = Math.max(reign.fromNanos(), lastRenewal(nanos));
         return Math.max(0, nanos - since - timeToLiveNanos);

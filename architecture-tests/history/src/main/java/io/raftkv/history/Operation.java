@@ -57,7 +57,7 @@ public record Operation<C, R>(
         + "-"
         + (isOpen() ? "?" : returnedNanos)
         + " "
-        + Words.encode(key)
+        + TokenEscaper.encode(key)
         + " "
         + call
         + " = "

@@ -19,7 +19,9 @@ public sealed interface Reply {
   record Written(long version, long revision) implements Reply {
     @Override
     public String toString() {
-      return "written" + Words.stated("version", version) + Words.stated("revision", revision);
+      return "written"
+          + TokenEscaper.stated("version", version)
+          + TokenEscaper.stated("revision", revision);
     }
   }
 
@@ -38,7 +40,7 @@ public sealed interface Reply {
     @Override
     public String toString() {
       String what = existed == null ? "" : existed ? " existed" : " nothing";
-      return "deleted" + what + Words.stated("revision", revision);
+      return "deleted" + what + TokenEscaper.stated("revision", revision);
     }
   }
 
@@ -52,8 +54,8 @@ public sealed interface Reply {
     @Override
     public String toString() {
       return "failed"
-          + Words.stated("version", currentVersion)
-          + Words.stated("revision", currentRevision);
+          + TokenEscaper.stated("version", currentVersion)
+          + TokenEscaper.stated("revision", currentRevision);
     }
   }
 
@@ -68,10 +70,10 @@ public sealed interface Reply {
     @Override
     public String toString() {
       return "found "
-          + Words.encode(value)
-          + Words.stated("version", version)
-          + Words.stated("revision", revision)
-          + Words.stated("store", storeRevision);
+          + TokenEscaper.encode(value)
+          + TokenEscaper.stated("version", version)
+          + TokenEscaper.stated("revision", revision)
+          + TokenEscaper.stated("store", storeRevision);
     }
   }
 
@@ -83,7 +85,7 @@ public sealed interface Reply {
   record Absent(long storeRevision) implements Reply {
     @Override
     public String toString() {
-      return "absent" + Words.stated("store", storeRevision);
+      return "absent" + TokenEscaper.stated("store", storeRevision);
     }
   }
 }

@@ -3,18 +3,18 @@ package io.raftkv.history;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.history.LeaderTenure.Served;
 import io.raftkv.history.LeaseHistory.Event;
-import io.raftkv.history.Reign.Served;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Judges small histories of a lease with a time to live of 100 ns. */
 final class LeaseHistoryTest {
-  private static final List<Reign> ONE_LEADER = List.of(new Reign(0, 1_000));
+  private static final List<LeaderTenure> ONE_LEADER = List.of(new LeaderTenure(0, 1_000));
   private static final Duration GRACE = Duration.ofNanos(20);
 
-  private static List<String> faults(List<Reign> reigns, Event... events) {
+  private static List<String> faults(List<LeaderTenure> reigns, Event... events) {
     LeaseHistory history = new LeaseHistory("a1", Duration.ofNanos(100));
     for (Event event : events) {
       history.add(event);
@@ -22,7 +22,7 @@ final class LeaseHistoryTest {
     return history.faults(reigns, GRACE);
   }
 
-  private static void expect(String fault, List<Reign> reigns, Event... events) {
+  private static void expect(String fault, List<LeaderTenure> reigns, Event... events) {
     List<String> faults = faults(reigns, events);
     assertEquals(1, faults.size(), faults::toString);
     assertTrue(faults.getFirst().contains(fault), faults::toString);
@@ -76,7 +76,7 @@ final class LeaseHistoryTest {
   void onlyTheTimeOfOneLeaderCounts() {
     Event renewed = new Event.Renewed(0, 10, 100);
     Event seen = new Event.Seen(300, 310, 0);
-    List<Reign> two = List.of(new Reign(0, 150), new Reign(200, 1_000));
+    List<LeaderTenure> two = List.of(new LeaderTenure(0, 150), new LeaderTenure(200, 1_000));
     assertEquals(List.of(), faults(two, renewed, seen));
     assertEquals(List.of(), faults(List.of(), renewed, seen));
     expect("overdue", two, renewed, new Event.Seen(321, 330, 0));
@@ -94,8 +94,8 @@ final class LeaseHistoryTest {
             new Served(75, 2),
             new Served(80, 2));
     assertEquals(
-        List.of(new Reign(10, 40), new Reign(61, 70), new Reign(75, 80)),
-        Reign.of(writes, Duration.ofNanos(20)));
-    assertEquals(List.of(), Reign.of(List.of(), GRACE));
+        List.of(new LeaderTenure(10, 40), new LeaderTenure(61, 70), new LeaderTenure(75, 80)),
+        LeaderTenure.of(writes, Duration.ofNanos(20)));
+    assertEquals(List.of(), LeaderTenure.of(List.of(), GRACE));
   }
 }

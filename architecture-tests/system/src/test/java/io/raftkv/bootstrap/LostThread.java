@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A process for {@code LastResortIT}. One of its threads throws, while another thread would keep
- * the process alive. The first argument selects what is thrown. An optional second argument is the
- * data folder of a server that is still starting.
+ * A process for {@code UncaughtExceptionIT}. One of its threads throws, while another thread would
+ * keep the process alive. The first argument selects what is thrown. An optional second argument is
+ * the data folder of a server that is still starting.
  */
 public final class LostThread {
   private static final List<byte[]> HELD = new ArrayList<>();
@@ -18,7 +18,7 @@ public final class LostThread {
 
   public static void main(String[] arguments) throws InterruptedException {
     LogSetup.apply("info", "json");
-    LastResort lastResort = new LastResort(1, System.err);
+    UncaughtExceptionPolicy lastResort = new UncaughtExceptionPolicy(1, System.err);
     if (arguments.length > 1) {
       lastResort.starting(Path.of(arguments[1]));
     }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
@@ -163,8 +163,8 @@ final class EmbeddedRaftKvTest {
     Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
     Path certificate = folder.resolve("cert.pem");
     Path key = folder.resolve("key.pem");
-    TestAuthority authority = TestAuthority.named("test");
-    authority.issue(CertificateWish.node("n1")).write(certificate, key);
+    TestCa authority = TestCa.named("test");
+    authority.issue(CertificateSpec.node("n1")).write(certificate, key);
     Path master = Files.writeString(folder.resolve("master"), "0123456789abcdef".repeat(4));
     try (EmbeddedRaftKv store =
         EmbeddedRaftKv.builder()

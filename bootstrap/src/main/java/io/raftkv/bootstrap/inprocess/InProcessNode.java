@@ -7,7 +7,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.node.Node;
-import io.raftkv.bootstrap.tls.TlsFault;
+import io.raftkv.bootstrap.tls.TlsException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ public final class InProcessNode implements AutoCloseable {
     this.configuration = configuration;
     try {
       node = Node.ofSharedJvm(configuration);
-    } catch (TlsFault fault) {
+    } catch (TlsException fault) {
       throw new IllegalArgumentException(fault.getMessage(), fault);
     }
   }

@@ -57,17 +57,20 @@ public final class LogSetup {
         .add(builder.newLogger("org.jboss", Level.WARN))
         .add(builder.newLogger("io.undertow", Level.WARN))
         .add(builder.newLogger("org.apache.ratis", Level.WARN))
-        // It repeats every five seconds that a node does not answer. PeerExchange says it once.
+        // It repeats every five seconds that a node does not answer. StatusGossip says it once.
         .add(builder.newLogger("org.apache.ratis.grpc", detailed ? Level.WARN : Level.ERROR))
         .add(builder.newLogger("software.amazon", Level.WARN))
         .add(builder.newRootLogger(Level.toLevel(level)).add(builder.newAppenderRef("console")));
     // Not reconfigure(), which begins with Log4j's defaults and would keep their shutdown hook.
     LoggerContext context = Configurator.initialize(builder.build());
     if (!detailed) {
-      context.getConfiguration().getLoggerConfig("org.apache.ratis").addFilter(new RatisRecords());
+      context
+          .getConfiguration()
+          .getLoggerConfig("org.apache.ratis")
+          .addFilter(new RatisLogFilter());
     }
     AuditTrail.logAtEveryLevel();
-    JdkRecords.install(); // both copies of gRPC, ours and that of Ratis, use the JDK's logging
+    JulBridge.install(); // both copies of gRPC, ours and that of Ratis, use the JDK's logging
   }
 
   /** Writes all buffered lines. Nothing can be logged afterwards. */

@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.metrics;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.api.NodeInspection;
+import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.bootstrap.fault.AlarmCode;
 
 /** The metrics of the node's health, as in /ready and /health, and of its alarms. */
@@ -11,7 +11,7 @@ public final class HealthGauges {
   private HealthGauges() {}
 
   /** Registers the metrics for a node. */
-  public static void bind(MeterRegistry registry, NodeInspection node) {
+  public static void bind(MeterRegistry registry, NodeStatusProvider node) {
     Gauge.builder("raftkv_ready", node, asked -> asked.status().notReady() == null ? 1 : 0)
         .description("1 while the node takes traffic, as /ready says")
         .register(registry);
@@ -26,7 +26,7 @@ public final class HealthGauges {
     }
   }
 
-  private static boolean isRaised(NodeInspection node, AlarmCode alarm) {
+  private static boolean isRaised(NodeStatusProvider node, AlarmCode alarm) {
     NodeCondition condition = node.condition();
     return condition != null
         && condition.alarms().stream().anyMatch(known -> known.code().equals(alarm.code()));

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 public final class HttpMeters implements HttpObserver {
   private final MeterRegistry registry;
   private final ConcurrentHashMap<Route, RouteMeters> routes = new ConcurrentHashMap<>();
-  private final ConcurrentHashMap<Answer, AnswerMeters> answers = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<Response, StatusMeters> answers = new ConcurrentHashMap<>();
 
   /** Creates the metrics; a series is registered with its first request. */
   public HttpMeters(MeterRegistry registry) {
@@ -21,9 +21,9 @@ public final class HttpMeters implements HttpObserver {
 
   private record Route(String method, String endpoint) {}
 
-  private record Answer(String method, String endpoint, int status) {}
+  private record Response(String method, String endpoint, int status) {}
 
-  private record AnswerMeters(Counter count, RouteMeters route) {}
+  private record StatusMeters(Counter count, RouteMeters route) {}
 
   private record RouteMeters(
       Timer duration, DistributionSummary requestSize, DistributionSummary responseSize) {}
@@ -36,8 +36,8 @@ public final class HttpMeters implements HttpObserver {
       long nanos,
       long requestBytes,
       long responseBytes) {
-    Answer key = new Answer(method, endpointTemplate, status);
-    AnswerMeters answer = answers.get(key); // without a lock, for nearly all requests
+    Response key = new Response(method, endpointTemplate, status);
+    StatusMeters answer = answers.get(key); // without a lock, for nearly all requests
     if (answer == null) {
       answer = answers.computeIfAbsent(key, this::answerMeters);
     }
@@ -48,12 +48,12 @@ public final class HttpMeters implements HttpObserver {
     meters.responseSize().record((double) responseBytes);
   }
 
-  private AnswerMeters answerMeters(Answer answer) {
+  private StatusMeters answerMeters(Response answer) {
     Route route = new Route(answer.method(), answer.endpoint());
-    return new AnswerMeters(counter(answer), routes.computeIfAbsent(route, this::routeMeters));
+    return new StatusMeters(counter(answer), routes.computeIfAbsent(route, this::routeMeters));
   }
 
-  private Counter counter(Answer answer) {
+  private Counter counter(Response answer) {
     return Counter.builder("kvstore_http_requests")
         .description("HTTP requests by method, route and status")
         .tags("method", answer.method(), "endpoint", answer.endpoint())

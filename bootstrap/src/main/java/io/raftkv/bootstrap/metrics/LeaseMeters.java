@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.service.LeaseClock;
+import io.raftkv.application.service.LeaseExpirer;
 import io.raftkv.domain.state.StateMachine;
 
 /** The metrics of the leases that exist, and of those that nobody renewed. */
@@ -11,13 +11,13 @@ public final class LeaseMeters {
   private LeaseMeters() {}
 
   /** Registers the metrics. */
-  public static void bind(MeterRegistry registry, StateMachine machine, LeaseClock clock) {
+  public static void bind(MeterRegistry registry, StateMachine machine, LeaseExpirer clock) {
     Gauge.builder("raftkv_leases", machine, state -> state.leases().size())
         .description("leases that exist")
         .strongReference(true)
         .register(registry);
     var _ =
-        FunctionCounter.builder("raftkv_leases_expired", clock, LeaseClock::expired)
+        FunctionCounter.builder("raftkv_leases_expired", clock, LeaseExpirer::expired)
             .description("leases that this node ended as the leader because nobody renewed them")
             .register(registry);
   }

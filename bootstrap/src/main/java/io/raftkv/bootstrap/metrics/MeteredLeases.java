@@ -46,7 +46,7 @@ final class MeteredLeases implements Leases {
   }
 
   @Override
-  public CompletableFuture<LeaseReply<Shown>> show(long id, int keysAtMost) {
+  public CompletableFuture<LeaseReply<LeaseDetails>> show(long id, int keysAtMost) {
     long start = System.nanoTime();
     return meters.metered(
         Operation.LEASE_GET, MeteredLeases::status, leases.show(id, keysAtMost), start);

@@ -7,8 +7,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.raftkv.application.api.Shards.View;
-import io.raftkv.application.shard.DistantGroups;
-import io.raftkv.application.shard.ShardPlanner;
+import io.raftkv.application.shard.ShardBalancer;
+import io.raftkv.application.shard.ShardClient;
 import io.raftkv.application.shard.TransactionCounts;
 import io.raftkv.domain.shard.Shard;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 public final class ShardMeters {
   private final MeterRegistry registry;
   private final String nodeId;
-  private final Map<ShardPlanner.Kind, Counter> changes = new EnumMap<>(ShardPlanner.Kind.class);
+  private final Map<ShardBalancer.Kind, Counter> changes = new EnumMap<>(ShardBalancer.Kind.class);
   private final List<PerShard> perShard = new ArrayList<>();
   private final Map<Long, Long> movingNanos = new ConcurrentHashMap<>(); // since when, by shard
   private volatile List<View> shards = List.of();
@@ -77,7 +77,7 @@ public final class ShardMeters {
         "raftkv_shard_load",
         "keys of a shard read and written a second, at its leader",
         shard -> shard.detail().requestsPerSecond());
-    for (ShardPlanner.Kind kind : ShardPlanner.Kind.values()) {
+    for (ShardBalancer.Kind kind : ShardBalancer.Kind.values()) {
       changes.put(
           kind,
           Counter.builder("raftkv_shards_changes")
@@ -88,10 +88,9 @@ public final class ShardMeters {
   }
 
   /** Registers the counts of requests that involve other groups. */
-  public void bind(DistantGroups distant, TransactionCounts transactions) {
+  public void bind(ShardClient distant, TransactionCounts transactions) {
     var _ =
-        FunctionCounter.builder(
-                "raftkv_shards_forwarded_requests", distant, DistantGroups::forwarded)
+        FunctionCounter.builder("raftkv_shards_forwarded_requests", distant, ShardClient::forwarded)
             .description("requests sent on to a node that has the shard")
             .register(registry);
     transactions(transactions, "committed", TransactionCounts::committed);
@@ -108,7 +107,7 @@ public final class ShardMeters {
   }
 
   /** Counts a change. Thread-safe. */
-  public void changed(ShardPlanner.Kind kind) {
+  public void changed(ShardBalancer.Kind kind) {
     Objects.requireNonNull(changes.get(kind)).increment();
   }
 

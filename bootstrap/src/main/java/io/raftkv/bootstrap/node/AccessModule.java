@@ -3,17 +3,17 @@ package io.raftkv.bootstrap.node;
 import dagger.Module;
 import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.access.AccessService;
 import io.raftkv.application.access.AccountService;
-import io.raftkv.application.access.AnonymousAccess;
-import io.raftkv.application.access.Directory;
-import io.raftkv.application.access.FirstAdmin;
-import io.raftkv.application.access.KeyUse;
-import io.raftkv.application.access.OpenAccess;
+import io.raftkv.application.access.AdminBootstrap;
+import io.raftkv.application.access.ApiKeyUsage;
+import io.raftkv.application.access.AuthStore;
+import io.raftkv.application.access.NoAuth;
+import io.raftkv.application.access.OptionalAuth;
 import io.raftkv.application.access.RoleService;
 import io.raftkv.application.access.SessionService;
-import io.raftkv.application.access.SoleKeyAccess;
-import io.raftkv.application.access.Stores;
+import io.raftkv.application.access.SingleKeyAuth;
+import io.raftkv.application.access.StoreProvider;
+import io.raftkv.application.access.UserAuth;
 import io.raftkv.application.api.AccessControl;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Cluster;
@@ -25,10 +25,10 @@ import io.raftkv.application.port.AuthObserver;
 import io.raftkv.application.port.Tokens;
 import io.raftkv.application.service.GroupCommit;
 import io.raftkv.application.service.ReadGate;
-import io.raftkv.application.shard.DirectorySpread;
+import io.raftkv.application.shard.AuthStatePropagator;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.bootstrap.access.AttemptBuckets;
-import io.raftkv.bootstrap.access.DirectoryTokens;
+import io.raftkv.bootstrap.access.AuthStateTokens;
 import io.raftkv.bootstrap.access.JwtTokens;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
@@ -60,8 +60,8 @@ final class AccessModule {
 
   @Provides
   @Singleton
-  static KeyUse keyUse(StateMachine stateMachine, GroupCommit groupCommit) {
-    return new KeyUse(stateMachine::directory, groupCommit);
+  static ApiKeyUsage keyUse(StateMachine stateMachine, GroupCommit groupCommit) {
+    return new ApiKeyUsage(stateMachine::directory, groupCommit);
   }
 
   /** Provides the tokens of the configured secrets, or else of the secret in the directory. */
@@ -72,7 +72,7 @@ final class AccessModule {
     List<String> secrets = configuration.value(Settings.JWT_SECRET);
     Duration life = configuration.value(Settings.TOKEN_EXPIRY);
     return secrets.isEmpty()
-        ? new DirectoryTokens(stateMachine::directory, life, clock)
+        ? new AuthStateTokens(stateMachine::directory, life, clock)
         : new JwtTokens(secrets, life, clock);
   }
 
@@ -83,22 +83,22 @@ final class AccessModule {
       Configuration configuration,
       Tokens tokens,
       StateMachine stateMachine,
-      Stores groups,
-      ShardHost shards,
+      StoreProvider groups,
+      ReplicaHost shards,
       MeteredStore metered,
-      KeyUse keyUse,
+      ApiKeyUsage keyUse,
       ReadGate readGate,
       PermittedWatches watches,
       AuditLog audit,
       AuthObserver observer,
       InstantSource clock) {
-    Stores stores = caller -> metered.around(groups.forCaller(caller));
+    StoreProvider stores = caller -> metered.around(groups.forCaller(caller));
     if (soleKey.isPresent()) {
-      return new SoleKeyAccess(soleKey.get(), new OpenAccess(stores, watches, audit));
+      return new SingleKeyAuth(soleKey.get(), new NoAuth(stores, watches, audit));
     }
     Function<Boolean, AccessControl> demanding =
         always ->
-            new AccessService(
+            new UserAuth(
                 always,
                 stateMachine::directory,
                 tokens,
@@ -111,27 +111,27 @@ final class AccessModule {
                 observer,
                 clock);
     return TransitionSettings.allowsAnonymous(configuration)
-        ? new AnonymousAccess(
+        ? new OptionalAuth(
             demanding.apply(true), demanding.apply(false), stateMachine::directory, observer)
         : demanding.apply(configuration.value(Settings.AUTH_ENABLED));
   }
 
   @Provides
   @Singleton
-  static Directory directory(
+  static AuthStore directory(
       Configuration configuration,
       StateMachine stateMachine,
       GroupCommit groupCommit,
       ReadGate readGate,
-      ShardHost shards,
+      ReplicaHost shards,
       AuditLog audit,
       InstantSource clock) {
-    return new Directory(
+    return new AuthStore(
         configuration.value(Settings.AUTH_ENABLED),
         stateMachine::directory,
         groupCommit,
         readGate,
-        new DirectorySpread(shards)::tellAll,
+        new AuthStatePropagator(shards)::tellAll,
         audit,
         clock);
   }
@@ -141,8 +141,8 @@ final class AccessModule {
   static Sessions sessions(
       Tokens tokens,
       Configuration configuration,
-      Directory directory,
-      LatePasswords passwords,
+      AuthStore directory,
+      LazyPasswordHasher passwords,
       AuthObserver observer,
       InstantSource clock) {
     return new SessionService(
@@ -158,39 +158,39 @@ final class AccessModule {
   @Provides
   @Singleton
   static Accounts accounts(
-      Directory directory,
-      LatePasswords passwords,
-      KeyUse keyUse,
-      ShardHost shards,
+      AuthStore directory,
+      LazyPasswordHasher passwords,
+      ApiKeyUsage keyUse,
+      ReplicaHost shards,
       InstantSource clock) {
     return new AccountService(directory, passwords, keyUse, shards.tenants(), clock);
   }
 
   @Provides
   @Singleton
-  static Roles roles(Directory directory, InstantSource clock) {
+  static Roles roles(AuthStore directory, InstantSource clock) {
     return new RoleService(directory, clock);
   }
 
   /** Provides the creator of the first admin; empty if authentication is disabled. */
   @Provides
   @Singleton
-  static Optional<FirstAdmin> firstAdmin(
+  static Optional<AdminBootstrap> firstAdmin(
       Configuration configuration,
       StateMachine stateMachine,
       ReadGate readGate,
       GroupCommit groupCommit,
-      LatePasswords passwords,
+      LazyPasswordHasher passwords,
       Cluster cluster,
       InstantSource clock) {
     return configuration.value(Settings.AUTH_ENABLED)
         ? Optional.of(
-            new FirstAdmin(
+            new AdminBootstrap(
                 stateMachine::directory,
                 readGate,
                 groupCommit,
                 passwords,
-                new FirstAdmin.Secrets(
+                new AdminBootstrap.Secrets(
                     given(configuration.value(Settings.ADMIN_PASSWORD)),
                     given(configuration.value(Settings.ADMIN_KEY)),
                     configuration.value(Settings.RESET_ADMIN)),

@@ -3,17 +3,17 @@ package io.raftkv.bootstrap.node;
 import dagger.Module;
 import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.adapters.backup.PlaceAddress;
+import io.raftkv.adapters.backup.BackupLocation;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.backup.BackupSchedule;
-import io.raftkv.application.backup.KeepRule;
+import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.StoreBackups;
 import io.raftkv.application.backup.StoreIdentity;
-import io.raftkv.application.port.BackupPlace;
+import io.raftkv.application.port.BackupStore;
 import io.raftkv.application.service.GroupCommit;
-import io.raftkv.bootstrap.backup.BackupJournal;
+import io.raftkv.bootstrap.backup.BackupLogger;
 import io.raftkv.bootstrap.backup.VerifiedFormat;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
@@ -51,17 +51,17 @@ final class BackupModule {
       Cluster cluster,
       InstantSource clock,
       Optional<BackupMeters> meters) {
-    Optional<PlaceAddress> address = configuration.value(BackupSettings.TO);
+    Optional<BackupLocation> address = configuration.value(BackupSettings.TO);
     if (address.isEmpty() || meters.isEmpty()) {
       return Optional.empty();
     }
-    BackupPlace place = address.get().open(BackupSettings.access(configuration));
+    BackupStore place = address.get().open(BackupSettings.access(configuration));
     StoreBackups backups =
         new StoreBackups(
             place,
             new VerifiedFormat(configuration.value(BackupSettings.RECIPIENTS), keys),
             snapshots,
-            new KeepRule(
+            new RetentionPolicy(
                 Math.toIntExact(configuration.value(BackupSettings.KEEP)),
                 Math.toIntExact(configuration.value(BackupSettings.KEEP_DAYS))),
             clock,
@@ -73,7 +73,7 @@ final class BackupModule {
             every,
             clock,
             () -> cluster.leadership().isLeader(),
-            new BackupJournal(place.describe(), meters.get()),
+            new BackupLogger(place.describe(), meters.get()),
             IoReason::of));
   }
 }

@@ -13,32 +13,32 @@ import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.application.api.AccessControl;
 import io.raftkv.application.api.Accounts;
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.Roles;
 import io.raftkv.application.api.Sessions;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.backup.BackupSchedule;
-import io.raftkv.application.edge.Entrance;
+import io.raftkv.application.edge.AdmissionControl;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.port.RateLimiter;
 import io.raftkv.application.service.ReplicatedStore;
 import io.raftkv.bootstrap.config.Configuration;
-import io.raftkv.bootstrap.config.ConnectionShares;
-import io.raftkv.bootstrap.config.HeapShares;
+import io.raftkv.bootstrap.config.ConnectionBudget;
+import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
-import io.raftkv.bootstrap.limits.ConnectionWatch;
-import io.raftkv.bootstrap.metrics.AnswerMeters;
+import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.metrics.MeteredStore;
-import io.raftkv.bootstrap.metrics.Series;
+import io.raftkv.bootstrap.metrics.MetricsRegistry;
+import io.raftkv.bootstrap.metrics.ResponseMeters;
 import io.raftkv.bootstrap.tls.NodeTls;
 import jakarta.inject.Singleton;
 import java.net.InetAddress;
@@ -61,7 +61,7 @@ interface EndpointModule {
   @Provides
   @Singleton
   static PrometheusMeterRegistry prometheus() {
-    return Series.registry();
+    return MetricsRegistry.registry();
   }
 
   @Provides
@@ -83,11 +83,11 @@ interface EndpointModule {
       NodeState node,
       Cluster cluster,
       Shards shards,
-      AnswerBudget answers,
+      ResponseBudget answers,
       Configuration configuration,
       InstantSource clock) {
     return new UseCases(
-        new Entrance(access, limiter),
+        new AdmissionControl(access, limiter),
         sessions,
         accounts,
         roles,
@@ -104,30 +104,30 @@ interface EndpointModule {
 
   @Provides
   @Singleton
-  static AnswerBudget answers(HeapShares heap, MeterRegistry registry) {
-    AnswerBudget budget =
-        new AnswerBudget(heap.answerBytes(), heap.largestAnswerBytes(HeapShares.spareBytes()));
-    AnswerMeters.bind(registry, budget);
+  static ResponseBudget answers(HeapBudget heap, MeterRegistry registry) {
+    ResponseBudget budget =
+        new ResponseBudget(heap.answerBytes(), heap.largestAnswerBytes(HeapBudget.spareBytes()));
+    ResponseMeters.bind(registry, budget);
     return budget;
   }
 
   @Provides
   @Singleton
-  static ConnectionShares connectionShares(Configuration configuration) {
-    return ConnectionShares.here(configuration);
+  static ConnectionBudget connectionShares(Configuration configuration) {
+    return ConnectionBudget.here(configuration);
   }
 
   @Provides
   @Singleton
-  static ConnectionWatch connectionWatch(MeterRegistry registry, Configuration configuration) {
-    return new ConnectionWatch(
+  static ConnectionMonitor connectionWatch(MeterRegistry registry, Configuration configuration) {
+    return new ConnectionMonitor(
         registry, TransitionSettings.allowsPlain(configuration), System::nanoTime);
   }
 
   @Provides
   static HttpOptions httpOptions(
       Configuration configuration,
-      ConnectionShares connections,
+      ConnectionBudget connections,
       EdgeOptions edge,
       Optional<NodeTls> tls) {
     HostPort address = configuration.value(Settings.HTTP_ADDR);
@@ -158,7 +158,7 @@ interface EndpointModule {
   /** Provides the options of gRPC; empty if gRPC is disabled. */
   @Provides
   static Optional<GrpcOptions> grpcOptions(
-      Configuration configuration, ConnectionShares connections, Optional<NodeTls> tls) {
+      Configuration configuration, ConnectionBudget connections, Optional<NodeTls> tls) {
     if (!configuration.value(Settings.ENABLE_GRPC)) {
       return Optional.empty();
     }
@@ -176,7 +176,7 @@ interface EndpointModule {
   /** Provides the options of the API for clients of etcd; empty if it is disabled. */
   @Provides
   static Optional<EtcdOptions> etcdOptions(
-      Configuration configuration, ConnectionShares connections, Optional<NodeTls> tls) {
+      Configuration configuration, ConnectionBudget connections, Optional<NodeTls> tls) {
     return configuration
         .value(Settings.ETCD_ADDR)
         .map(

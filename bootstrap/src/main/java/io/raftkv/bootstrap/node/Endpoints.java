@@ -8,9 +8,9 @@ import io.raftkv.adapters.grpc.etcd.EtcdOptions;
 import io.raftkv.adapters.http.HttpEndpoint;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.edge.UseCases;
-import io.raftkv.bootstrap.config.ConnectionShares;
+import io.raftkv.bootstrap.config.ConnectionBudget;
 import io.raftkv.bootstrap.config.HostPort;
-import io.raftkv.bootstrap.limits.ConnectionWatch;
+import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.metrics.GrpcMeters;
 import io.raftkv.bootstrap.metrics.HttpMeters;
 import jakarta.inject.Inject;
@@ -41,8 +41,8 @@ final class Endpoints {
   private final UseCases useCases;
   private final PrometheusMeterRegistry prometheus;
   private final NodeState status;
-  private final ConnectionShares shares;
-  private final ConnectionWatch connections;
+  private final ConnectionBudget shares;
+  private final ConnectionMonitor connections;
   private final ExecutorService scans =
       Executors.newFixedThreadPool(
           SCANS, Thread.ofPlatform().name("raftkv-scan-", 0).daemon().factory());
@@ -58,8 +58,8 @@ final class Endpoints {
       UseCases useCases,
       NodeState status,
       PrometheusMeterRegistry prometheus,
-      ConnectionShares shares,
-      ConnectionWatch connections) {
+      ConnectionBudget shares,
+      ConnectionMonitor connections) {
     this.httpOptions = httpOptions;
     this.grpcOptions = grpcOptions;
     this.etcdOptions = etcdOptions;
@@ -80,7 +80,7 @@ final class Endpoints {
       http =
           HttpEndpoint.start(httpOptions, useCases, prometheus::scrape, new HttpMeters(prometheus));
     } catch (IOException e) {
-      return StartFault.listening(e, "choose another --server.http-addr");
+      return StartupErrors.listening(e, "choose another --server.http-addr");
     }
     status.listening(http.address().getPort());
     connections.add("http", http.connections());
@@ -91,7 +91,7 @@ final class Endpoints {
         connections.add("grpc", grpc.connections());
       }
     } catch (IOException e) {
-      return StartFault.listening(
+      return StartupErrors.listening(
           e, "choose another --server.grpc-addr, or disable gRPC by --server.enable-grpc=false");
     }
     try {
@@ -101,7 +101,7 @@ final class Endpoints {
         connections.add("etcd", etcd.connections());
       }
     } catch (IOException e) {
-      return StartFault.listening(e, "choose another --etcd.addr, or leave it out");
+      return StartupErrors.listening(e, "choose another --etcd.addr, or leave it out");
     }
     if (shares.shortage() != null) {
       LOG.warn("{}; raise the limit of open files (ulimit -n)", shares.shortage());

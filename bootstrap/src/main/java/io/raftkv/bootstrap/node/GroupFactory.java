@@ -2,17 +2,17 @@ package io.raftkv.bootstrap.node;
 
 import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.adapters.raft.Dismissal;
 import io.raftkv.adapters.raft.NetworkOptions;
 import io.raftkv.adapters.raft.PeerNetwork;
 import io.raftkv.adapters.raft.PeerTls;
 import io.raftkv.adapters.raft.RaftGroup;
 import io.raftkv.adapters.raft.RaftOptions;
+import io.raftkv.adapters.raft.RemovalCheck;
 import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
-import io.raftkv.adapters.storage.member.FirstMembers;
+import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
@@ -25,19 +25,19 @@ import io.raftkv.application.service.CommitOptions;
 import io.raftkv.application.service.StandaloneCluster;
 import io.raftkv.application.service.StandaloneReplication;
 import io.raftkv.bootstrap.config.Configuration;
-import io.raftkv.bootstrap.config.HeapShares;
+import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
-import io.raftkv.bootstrap.limits.ConnectionWatch;
+import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.bootstrap.metrics.LeaseMeters;
 import io.raftkv.bootstrap.metrics.RaftMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.metrics.WatchMeters;
 import io.raftkv.bootstrap.tls.NodeTls;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.Retention;
-import io.raftkv.domain.state.View;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.nio.file.Files;
@@ -71,17 +71,17 @@ final class GroupFactory implements AutoCloseable {
 
   private final Configuration configuration;
   private final DataKeys keys;
-  private final HeapShares heap;
+  private final HeapBudget heap;
   private final MeterRegistry registry;
   private final WalMeters log;
-  private final ConnectionWatch connections;
+  private final ConnectionMonitor connections;
   private final Optional<NodeTls> tls;
   private final InstantSource clock;
   private final ScheduledExecutorService watching =
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().name("raftkv-watch").daemon().unstarted(task));
   private final Lazy<NodeState> status;
-  private final OwnCondition condition;
+  private final LatestCondition condition;
   private final HeapGuard guard;
   private @Nullable PeerNetwork network;
 
@@ -89,14 +89,14 @@ final class GroupFactory implements AutoCloseable {
   GroupFactory(
       Configuration configuration,
       DataKeys keys,
-      HeapShares heap,
+      HeapBudget heap,
       MeterRegistry registry,
       WalMeters log,
-      ConnectionWatch connections,
+      ConnectionMonitor connections,
       Optional<NodeTls> tls,
       InstantSource clock,
       Lazy<NodeState> status,
-      OwnCondition condition) {
+      LatestCondition condition) {
     this.configuration = configuration;
     this.keys = keys;
     this.heap = heap;
@@ -118,7 +118,7 @@ final class GroupFactory implements AutoCloseable {
     Path data = configuration.value(Settings.DATA_DIR);
     return !configuration.value(Settings.RAFT_ENABLED)
             && Files.exists(MemberSnapshots.memberFile(data))
-        ? StartFault.ofMember(data)
+        ? StartupErrors.ofMember(data)
         : null;
   }
 
@@ -169,7 +169,7 @@ final class GroupFactory implements AutoCloseable {
         configuration.value(Settings.RAFT_ADDR).toString().equals(own)
             ? new StartMode.CreateTogether(founders)
             : new StartMode.Join();
-    Map<String, String> restored = FirstMembers.of(data);
+    Map<String, String> restored = InitialMembersFile.of(data);
     if (!restored.isEmpty()) {
       startMode = new StartMode.CreateTogether(restored); // they all have the same snapshot
     }
@@ -201,7 +201,7 @@ final class GroupFactory implements AutoCloseable {
   }
 
   /** Returns a way to find out whether the shard goes on without this node. */
-  Dismissal dismissalFrom(long shard) {
+  RemovalCheck dismissalFrom(long shard) {
     return network().dismissalFrom(nameOf(shard));
   }
 
@@ -246,7 +246,7 @@ final class GroupFactory implements AutoCloseable {
         heap.quotaBytes(configuration));
   }
 
-  private Replication standalone(Supplier<View> state) {
+  private Replication standalone(Supplier<AppliedState> state) {
     Path data = configuration.value(Settings.DATA_DIR);
     WriteAheadLog wal =
         new WriteAheadLog(

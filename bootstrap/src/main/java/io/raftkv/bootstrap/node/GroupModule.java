@@ -10,7 +10,7 @@ import io.raftkv.application.service.GroupCommit;
 import io.raftkv.application.service.ReadGate;
 import io.raftkv.application.service.ReplicatedStore;
 import io.raftkv.bootstrap.config.Configuration;
-import io.raftkv.bootstrap.config.HeapShares;
+import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Singleton;
 
@@ -19,8 +19,8 @@ import jakarta.inject.Singleton;
 interface GroupModule {
   @Provides
   @Singleton
-  static HeapShares heap(Configuration configuration) {
-    return HeapShares.ofThisProcess(configuration);
+  static HeapBudget heap(Configuration configuration) {
+    return HeapBudget.ofThisProcess(configuration);
   }
 
   @Provides

@@ -93,8 +93,8 @@ final class HeapGuard implements GrowthObserver {
         reserve = new SoftReference<>(new byte[(int) (bytes / PART_BYTES)][PART_BYTES]);
       }
     } else {
-      long needed = HeapNeed.bytes(dataFolder, logFolder, keys, keyBytes, heap);
-      told.refused(StartFault.heapTooSmall("Java heap space", dataFolder, needed));
+      long needed = HeapEstimate.bytes(dataFolder, logFolder, keys, keyBytes, heap);
+      told.refused(StartupErrors.heapTooSmall("Java heap space", dataFolder, needed));
     }
   }
 }

@@ -34,15 +34,15 @@ public final class Node implements LocalServer {
   private final Configuration configuration;
   private final AuditTrail audit;
   private final Endpoints endpoints;
-  private final AccessUpkeep upkeep;
+  private final AuthMaintenance upkeep;
   private final NodeEncryption encryption;
   private final Group group;
   private final GroupFactory groups;
-  private final ShardHost shards;
+  private final ReplicaHost shards;
   private final NodeState status;
   private final NodeMeters meters;
-  private final Ticks ticks;
-  private final ReadyLine readyLine;
+  private final PeriodicTasks ticks;
+  private final StartupLog readyLine;
   private final Object gate = new Object();
   private volatile boolean ownsJvm = true;
   private boolean listening; // guarded by gate
@@ -53,15 +53,15 @@ public final class Node implements LocalServer {
       Configuration configuration,
       AuditTrail audit,
       Endpoints endpoints,
-      AccessUpkeep upkeep,
+      AuthMaintenance upkeep,
       NodeEncryption encryption,
       Group group,
       GroupFactory groups,
-      ShardHost shards,
+      ReplicaHost shards,
       NodeState status,
       NodeMeters meters,
-      Ticks ticks,
-      ReadyLine readyLine) {
+      PeriodicTasks ticks,
+      StartupLog readyLine) {
     this.configuration = configuration;
     this.audit = audit;
     this.endpoints = endpoints;
@@ -93,7 +93,7 @@ public final class Node implements LocalServer {
   /**
    * Creates the node that the configuration describes.
    *
-   * @throws io.raftkv.bootstrap.tls.TlsFault if a file of TLS is invalid
+   * @throws io.raftkv.bootstrap.tls.TlsException if a file of TLS is invalid
    */
   public static Node of(Configuration configuration) {
     return DaggerNodeComponent.factory()
@@ -133,7 +133,7 @@ public final class Node implements LocalServer {
     try {
       audit.open();
     } catch (IOException e) {
-      return StartFault.auditing(e, audit);
+      return StartupErrors.auditing(e, audit);
     }
     String fault = listen();
     if (fault != null) {
@@ -160,9 +160,9 @@ public final class Node implements LocalServer {
         }
       };
     } catch (BindException e) {
-      return StartFault.listening(e, "choose another --raft.raft-addr");
+      return StartupErrors.listening(e, "choose another --raft.raft-addr");
     } catch (IOException e) {
-      return StartFault.storing(
+      return StartupErrors.storing(
           e, configuration.value(Settings.DATA_DIR), configuration.logFolder());
     }
   }

@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.node;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.adapters.raft.StoppedRaftNode;
+import io.raftkv.adapters.raft.OfflineRaftMember;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.keyring.FolderEncryption;
@@ -54,7 +54,7 @@ final class NodeEncryption {
         new FolderEncryption(
             data,
             (group, cipher) ->
-                new StoppedRaftNode(
+                new OfflineRaftMember(
                     MemberSnapshots.memberFile(data.resolve(group)),
                     configuration.raftFolder().resolve(group),
                     new StorageBatchCodec(),

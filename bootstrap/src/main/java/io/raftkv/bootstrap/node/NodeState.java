@@ -3,8 +3,8 @@ package io.raftkv.bootstrap.node;
 import io.raftkv.adapters.grpc.etcd.EtcdEndpoint;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.StoreStatistics;
@@ -17,7 +17,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.health.Quorum;
-import io.raftkv.bootstrap.limits.ConnectionWatch;
+import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that a node reports to clients and operators. Thread-safe. */
 @Singleton
-final class NodeState implements NodeInspection {
+final class NodeState implements NodeStatusProvider {
   /** The code of a node without a leader, and so without a quorum. */
   static final String NO_LEADER = "no_leader";
 
@@ -37,16 +37,16 @@ final class NodeState implements NodeInspection {
   private static final long LAG_MAX = 1_000;
 
   private final ReplicatedStore store;
-  private final ShardHost shards;
+  private final ReplicaHost shards;
   private final Replication replication;
   private final AdvertisedHosts hosts;
   private final StateMachine stateMachine;
   private final ReadGate readGate;
-  private final FirstReads reads;
+  private final ReadWarmup reads;
   private final boolean requiresCredentials;
-  private final HealthWatch health;
-  private final ConnectionWatch connections;
-  private final OwnCondition condition;
+  private final HealthMonitor health;
+  private final ConnectionMonitor connections;
+  private final LatestCondition condition;
   private volatile @Nullable String address;
   private volatile @Nullable String grpcAddress;
   private volatile @Nullable String etcdAddress;
@@ -62,16 +62,16 @@ final class NodeState implements NodeInspection {
   @Inject
   NodeState(
       ReplicatedStore store,
-      ShardHost shards,
+      ReplicaHost shards,
       Replication replication,
       AdvertisedHosts hosts,
       StateMachine stateMachine,
       ReadGate readGate,
-      FirstReads reads,
+      ReadWarmup reads,
       Configuration configuration,
-      HealthWatch health,
-      ConnectionWatch connections,
-      OwnCondition condition) {
+      HealthMonitor health,
+      ConnectionMonitor connections,
+      LatestCondition condition) {
     this.store = store;
     this.shards = shards;
     this.replication = replication;
@@ -134,13 +134,13 @@ final class NodeState implements NodeInspection {
    * Returns why the node needs a restart; null if it does not. A full disk, a missing leader or a
    * log that takes long to read are no reasons: a restart would not help.
    */
-  private NodeStatus.@Nullable Ailment ailment() {
+  private NodeStatus.@Nullable FatalCondition ailment() {
     if (phase != Phase.SERVING) {
       return null;
     }
     if (replication.participation().needsRestart() || shards.needsRestart()) {
       NodeStatus.NotReady why = reason(Refusal.LOG_FAILED);
-      return new NodeStatus.Ailment(why.code(), why.message());
+      return new NodeStatus.FatalCondition(why.code(), why.message());
     }
     return health.judgement().ailment();
   }

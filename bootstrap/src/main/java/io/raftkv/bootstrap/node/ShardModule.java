@@ -5,21 +5,21 @@ import dagger.Module;
 import dagger.Provides;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.member.TemporarySnapshots;
-import io.raftkv.application.access.Stores;
+import io.raftkv.application.access.StoreProvider;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.shard.ShardMover;
-import io.raftkv.application.shard.ShardRules;
-import io.raftkv.application.shard.ShardTable;
+import io.raftkv.application.shard.BalancerOptions;
+import io.raftkv.application.shard.RangeTransferWorker;
+import io.raftkv.application.shard.ShardAdminService;
 import io.raftkv.application.shard.ShardedCluster;
 import io.raftkv.application.shard.ShardedSnapshots;
 import io.raftkv.application.shard.ShardedStores;
 import io.raftkv.application.shard.ShardedWatches;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.bootstrap.config.Configuration;
-import io.raftkv.bootstrap.config.HeapShares;
+import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.ShardSettings;
 import jakarta.inject.Singleton;
@@ -36,14 +36,15 @@ final class ShardModule {
 
   @Provides
   @Singleton
-  static ShardMover mover(ShardHost groups) {
-    return new ShardMover(groups, SETTLING, LogManager.getLogger(ShardMover.class)::info);
+  static RangeTransferWorker mover(ReplicaHost groups) {
+    return new RangeTransferWorker(
+        groups, SETTLING, LogManager.getLogger(RangeTransferWorker.class)::info);
   }
 
   @Provides
   @Singleton
-  static ShardRules rules(Configuration configuration) {
-    return new ShardRules(
+  static BalancerOptions rules(Configuration configuration) {
+    return new BalancerOptions(
         configuration.value(ShardSettings.REPLICAS).intValue(),
         configuration.value(ShardSettings.MOVES_AT_ONCE).intValue(),
         configuration.value(ShardSettings.REPLACE_AFTER),
@@ -54,31 +55,32 @@ final class ShardModule {
   }
 
   @Provides
-  static Cluster cluster(Group first, Lazy<ShardHost> groups) {
+  static Cluster cluster(Group first, Lazy<ReplicaHost> groups) {
     return new ShardedCluster(first.replication().cluster(), groups::get);
   }
 
   @Provides
   @Singleton
-  static ShardedStores shardedStores(ShardHost groups) {
+  static ShardedStores shardedStores(ReplicaHost groups) {
     return new ShardedStores(groups);
   }
 
   @Provides
-  static Shards shards(ShardHost groups, ShardRules rules, Configuration configuration) {
+  static Shards shards(ReplicaHost groups, BalancerOptions rules, Configuration configuration) {
     return configuration.value(Settings.RAFT_ENABLED)
-        ? new ShardTable(groups, rules, LogManager.getLogger(ShardTable.class)::info)
+        ? new ShardAdminService(groups, rules, LogManager.getLogger(ShardAdminService.class)::info)
         : Shards.ALONE;
   }
 
   @Provides
-  static Stores stores(ShardHost groups, ShardedStores sharded, Configuration configuration) {
+  static StoreProvider stores(
+      ReplicaHost groups, ShardedStores sharded, Configuration configuration) {
     return configuration.value(Settings.RAFT_ENABLED) ? sharded : groups.first().store()::forCaller;
   }
 
   @Provides
   static PermittedWatches watches(
-      ShardHost groups, GroupFactory factory, Configuration configuration, HeapShares heap) {
+      ReplicaHost groups, GroupFactory factory, Configuration configuration, HeapBudget heap) {
     return configuration.value(Settings.RAFT_ENABLED)
         ? new ShardedWatches(groups, factory.watching(), heap.answerBytes() / 2)
         : groups.first().watches();
@@ -86,7 +88,7 @@ final class ShardModule {
 
   @Provides
   @Singleton
-  static Snapshots snapshots(ShardHost groups, DataKeys keys, Configuration configuration) {
+  static Snapshots snapshots(ReplicaHost groups, DataKeys keys, Configuration configuration) {
     return new ShardedSnapshots(
         groups, new TemporarySnapshots(configuration.value(Settings.DATA_DIR), keys));
   }

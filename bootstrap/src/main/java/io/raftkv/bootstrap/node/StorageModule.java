@@ -9,8 +9,8 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
-import io.raftkv.bootstrap.health.DiskPace;
-import io.raftkv.bootstrap.health.DiskWatch;
+import io.raftkv.bootstrap.health.DiskLatency;
+import io.raftkv.bootstrap.health.DiskMonitor;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import jakarta.inject.Singleton;
 
@@ -26,20 +26,20 @@ final class StorageModule {
 
   @Provides
   @Singleton
-  static DiskPace disk() {
-    return new DiskPace();
+  static DiskLatency disk() {
+    return new DiskLatency();
   }
 
   @Provides
   @Singleton
-  static DiskWatch diskWatch(Configuration configuration, DiskPace disk) {
-    return new DiskWatch(disk, configuration.logFolder(), configuration.slowSync());
+  static DiskMonitor diskWatch(Configuration configuration, DiskLatency disk) {
+    return new DiskMonitor(disk, configuration.logFolder(), configuration.slowSync());
   }
 
   /** Provides the metrics of log and snapshots. In a cluster the log is that of Ratis. */
   @Provides
   @Singleton
-  static WalMeters meters(MeterRegistry registry, DiskPace disk) {
+  static WalMeters meters(MeterRegistry registry, DiskLatency disk) {
     return new WalMeters(registry, disk);
   }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class RaftMetersTest {
-  private final PrometheusMeterRegistry registry = Series.registry();
+  private final PrometheusMeterRegistry registry = MetricsRegistry.registry();
   private final RaftMeters meters =
       new RaftMeters(registry, new WalMeters(registry, RaftObserver.NONE));
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** The series of shards follow the list of shards. */
 final class ShardMetersTest {
   private final MockClock clock = new MockClock();
-  private final MeterRegistry registry = Series.registry(clock);
+  private final MeterRegistry registry = MetricsRegistry.registry(clock);
   private final ShardMeters meters = new ShardMeters(registry, "n1");
 
   private void show(@Nullable String leader, String member, long keys) {

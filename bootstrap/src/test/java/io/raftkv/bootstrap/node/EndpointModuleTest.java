@@ -12,7 +12,7 @@ import io.raftkv.application.port.RateLimiter;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
 import io.raftkv.bootstrap.config.Configuration;
-import io.raftkv.bootstrap.config.ConnectionShares;
+import io.raftkv.bootstrap.config.ConnectionBudget;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ final class EndpointModuleTest {
     Configuration configuration = configured(arguments);
     return EndpointModule.httpOptions(
         configuration,
-        ConnectionShares.of(configuration, Long.MAX_VALUE),
+        ConnectionBudget.of(configuration, Long.MAX_VALUE),
         EdgeModule.edge(configuration),
         Optional.empty());
   }

@@ -15,7 +15,7 @@ import io.javaoperatorsdk.operator.processing.retry.GenericRetry;
 import io.raftkv.operator.control.ClusterReconciler;
 import io.raftkv.operator.control.StoreClients;
 import io.raftkv.operator.control.UserReconciler;
-import io.raftkv.operator.shape.Names;
+import io.raftkv.operator.shape.ObjectNames;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -262,7 +262,7 @@ public final class OperatorMain implements Callable<Integer> {
   private <T extends HasMetadata> void configure(ControllerConfigurationOverrider<T> controller) {
     controller
         .withFinalizer("raftkv.io/user")
-        .withFieldManager(Names.OPERATOR + "-finalizer")
+        .withFieldManager(ObjectNames.OPERATOR + "-finalizer")
         .withRetry(
             new GenericRetry()
                 .setInitialInterval(Duration.ofSeconds(1))

@@ -6,7 +6,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to the {@link AccessDirectory}. All times are milliseconds since the epoch, from the
+ * A change to the {@link AuthState}. All times are milliseconds since the epoch, from the
  * proposer's clock.
  */
 public sealed interface AccessChange {
@@ -71,40 +71,40 @@ public sealed interface AccessChange {
   record Revoke(RevokedToken token) implements AccessChange {}
 
   /** A change of named roles, of who has them, or of the demand for credentials. */
-  sealed interface ForRoles extends AccessChange {}
+  sealed interface RoleChange extends AccessChange {}
 
   /** Adds a named role. */
-  record AddRole(NamedRole role) implements ForRoles {}
+  record AddRole(NamedRole role) implements RoleChange {}
 
   /** Removes a named role, also from its users. */
-  record DeleteRole(String name) implements ForRoles {}
+  record DeleteRole(String name) implements RoleChange {}
 
   /** Gives a named role a permission, which replaces its permission for the same range. */
-  record GrantPermission(String role, Permission permission) implements ForRoles {}
+  record GrantPermission(String role, Permission permission) implements RoleChange {}
 
   /** Takes the permission for exactly this range from a named role. */
-  record RevokePermission(String role, KeyRange range) implements ForRoles {}
+  record RevokePermission(String role, KeyRange range) implements RoleChange {}
 
   /** Gives a user a named role. */
-  record GrantRole(UUID userId, String role, long atMillis) implements ForRoles {}
+  record GrantRole(UUID userId, String role, long atMillis) implements RoleChange {}
 
   /** Takes a named role from a user. */
-  record RevokeRole(UUID userId, String role, long atMillis) implements ForRoles {}
+  record RevokeRole(UUID userId, String role, long atMillis) implements RoleChange {}
 
   /**
    * Makes all nodes demand credentials. Changes nothing if they do already.
    *
    * @param demand the switch, with a new secret
    */
-  record DemandCredentials(CredentialDemand demand) implements ForRoles {}
+  record EnableAuth(AuthEnabled demand) implements RoleChange {}
 
   /** Ends the demand for credentials. Changes nothing if there is none. */
-  record EndDemand() implements ForRoles {}
+  record DisableAuth() implements RoleChange {}
 
   /** Records when API keys were last used. This change does not raise the directory's revision. */
-  record NoteUse(List<Use> uses) implements AccessChange {
+  record RecordKeyUse(List<Use> uses) implements AccessChange {
     /** Copies the list. */
-    public NoteUse {
+    public RecordKeyUse {
       uses = List.copyOf(uses);
     }
   }
@@ -122,13 +122,13 @@ public sealed interface AccessChange {
       case AddKey(ApiKey key) -> approximateBytes(key);
       case SetScope set -> 64 + set.scope().bytes();
       case SetPassword _ -> 64 + User.HASH_CHARS_MAX;
-      case NoteUse note -> 16 + 24 * note.uses().size();
+      case RecordKeyUse note -> 16 + 24 * note.uses().size();
       case AddRole(NamedRole role) ->
           64 + role.permissions().stream().mapToInt(Permission::approximateBytes).sum();
       case GrantPermission(String _, Permission permission) -> 64 + permission.approximateBytes();
       case RevokePermission(String _, KeyRange range) -> 128 + range.boundBytes();
-      case DemandCredentials _ -> 256;
-      case DeleteRole _, GrantRole _, RevokeRole _, EndDemand _ -> 128;
+      case EnableAuth _ -> 256;
+      case DeleteRole _, GrantRole _, RevokeRole _, DisableAuth _ -> 128;
       case DeleteUser _, SetRole _, SetDisabled _, DeleteKey _, Revoke _ -> 64;
     };
   }

@@ -29,7 +29,7 @@ public final class AccessPolicy {
   }
 
   /** Decides whether the caller may make the change, given the directory's content. */
-  public static Decision decide(Principal caller, AccessChange change, AccessDirectory directory) {
+  public static Decision decide(Principal caller, AccessChange change, AuthState directory) {
     return switch (change) {
       case AccessChange.AddUser _,
           AccessChange.DeleteUser _,
@@ -42,8 +42,8 @@ public final class AccessPolicy {
           AccessChange.RevokePermission _,
           AccessChange.GrantRole _,
           AccessChange.RevokeRole _,
-          AccessChange.DemandCredentials _,
-          AccessChange.EndDemand _ ->
+          AccessChange.EnableAuth _,
+          AccessChange.DisableAuth _ ->
           decide(caller.rights(), Action.MANAGE_ACCESS);
       case AccessChange.SetPassword set ->
           set.epoch() == AccessChange.SetPassword.ANY_EPOCH
@@ -58,7 +58,9 @@ public final class AccessPolicy {
       case AccessChange.DeleteKey(UUID id) -> decideDelete(caller, directory.key(id));
       case AccessChange.Revoke(RevokedToken token) -> allowOwner(caller, token.userId());
       // Only the nodes themselves make these changes.
-      case AccessChange.CreateFirstAdmin _, AccessChange.ResetAdmin _, AccessChange.NoteUse _ ->
+      case AccessChange.CreateFirstAdmin _,
+          AccessChange.ResetAdmin _,
+          AccessChange.RecordKeyUse _ ->
           denied(Denial.ROLE);
     };
   }
@@ -83,7 +85,7 @@ public final class AccessPolicy {
    * Returns whether the API key with which the caller authenticated, if any, is valid as long as
    * {@code key}.
    */
-  private static boolean outlives(Principal caller, ApiKey key, AccessDirectory directory) {
+  private static boolean outlives(Principal caller, ApiKey key, AuthState directory) {
     if (!(caller.actor().credential() instanceof Credential.Key(UUID id))) {
       return true;
     }

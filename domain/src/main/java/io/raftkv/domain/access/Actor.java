@@ -2,5 +2,5 @@ package io.raftkv.domain.access;
 
 import java.util.UUID;
 
-/** A user and the credential that it presented. The {@link AccessDirectory} has its rights. */
+/** A user and the credential that it presented. The {@link AuthState} has its rights. */
 public record Actor(UUID userId, Credential credential) {}

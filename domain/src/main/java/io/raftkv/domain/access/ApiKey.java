@@ -26,7 +26,7 @@ public record ApiKey(
     long createdMillis,
     long expiresMillis,
     long lastUsedMillis)
-    implements DirectoryEntry {
+    implements AuthEntry {
   /** The expiry time of a key that never expires. */
   public static final long NEVER = 0;
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param permissions the permissions, at most one for each range. The order of the list does not
  *     matter, since it is sorted
  */
-public record NamedRole(String name, List<Permission> permissions) implements DirectoryEntry {
+public record NamedRole(String name, List<Permission> permissions) implements AuthEntry {
   /** The name of the role whose users are admins, whatever its permissions are. */
   public static final String ROOT = "root";
 

@@ -9,7 +9,7 @@ import java.util.UUID;
  * @param expiresMillis the time until which the revocation is remembered, in milliseconds since the
  *     epoch
  */
-public record RevokedToken(UUID id, UUID userId, long expiresMillis) implements DirectoryEntry {
+public record RevokedToken(UUID id, UUID userId, long expiresMillis) implements AuthEntry {
   /**
    * The time for which a revocation is remembered after the token has expired, in milliseconds. So
    * a revoked token stays refused even if a clock is wrong by up to a day. Tokens that were issued

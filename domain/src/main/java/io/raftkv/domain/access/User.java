@@ -30,7 +30,7 @@ public record User(
     long createdMillis,
     long updatedMillis,
     List<String> roles)
-    implements DirectoryEntry {
+    implements AuthEntry {
   /** The longest name, in characters. Each character is one byte. */
   public static final int NAME_CHARS_MAX = 64;
 

@@ -26,14 +26,15 @@ record ClockCorrection(long millis) {
           new Command.Txn(comparisons, correctAll(then), correctAll(otherwise));
       case Command.SetDeadline(var key, long deadline) ->
           new Command.SetDeadline(key, correct(deadline));
-      case Command.Once(var id, Command once, Fence fence) ->
-          new Command.Once(id, correct(once), fence);
-      case Command.SentBy(var authority, Command by) -> new Command.SentBy(authority, correct(by));
+      case Command.Idempotent(var id, Command once, Fence fence) ->
+          new Command.Idempotent(id, correct(once), fence);
+      case Command.Authenticated(var authority, Command by) ->
+          new Command.Authenticated(authority, correct(by));
       case Command.ChangeAccess(AccessChange change) -> new Command.ChangeAccess(correct(change));
       case Command.Internal own -> own;
-      case Command.ForLease lease -> lease; // its time is a length, which no clock has measured
-      case Command.DeleteRange _, Command.Compact _, Command.LeapAhead _ -> command;
-      case Command.OrderedTxn(Branches branches, int keysAtMost) ->
+      case Command.LeaseCommand lease -> lease; // its time is a length, which no clock has measured
+      case Command.DeleteRange _, Command.Compact _, Command.BumpRevision _ -> command;
+      case Command.OrderedTxn(TxnTree branches, int keysAtMost) ->
           new Command.OrderedTxn(correct(branches), keysAtMost);
     };
   }
@@ -50,26 +51,26 @@ record ClockCorrection(long millis) {
     };
   }
 
-  private Branches correct(Branches branches) {
-    return new Branches(
+  private TxnTree correct(TxnTree branches) {
+    return new TxnTree(
         branches.conditions(),
         branches.then().stream().map(this::correct).toList(),
         branches.otherwise().stream().map(this::correct).toList());
   }
 
-  private Branches.Step correct(Branches.Step step) {
+  private TxnTree.Step correct(TxnTree.Step step) {
     return switch (step) {
-      case Branches.Step.Nested(Branches branches) -> new Branches.Step.Nested(correct(branches));
-      case Branches.Write.Put(Command.Put put) ->
-          new Branches.Write.Put((Command.Put) correct((Command.Change) put));
-      case Branches.Write.Rewrite(Key key, Value value, Branches.Lifetime lifetime) ->
-          new Branches.Write.Rewrite(key, value, lifetime == null ? null : correct(lifetime));
-      case Branches.Write.Delete delete -> delete;
+      case TxnTree.Step.Nested(TxnTree branches) -> new TxnTree.Step.Nested(correct(branches));
+      case TxnTree.Write.Put(Command.Put put) ->
+          new TxnTree.Write.Put((Command.Put) correct((Command.Change) put));
+      case TxnTree.Write.Rewrite(Key key, Value value, TxnTree.Lifetime lifetime) ->
+          new TxnTree.Write.Rewrite(key, value, lifetime == null ? null : correct(lifetime));
+      case TxnTree.Write.Delete delete -> delete;
     };
   }
 
-  private Branches.Lifetime correct(Branches.Lifetime lifetime) {
-    return new Branches.Lifetime(correct(lifetime.deadlineMillis()), lifetime.lease());
+  private TxnTree.Lifetime correct(TxnTree.Lifetime lifetime) {
+    return new TxnTree.Lifetime(correct(lifetime.deadlineMillis()), lifetime.lease());
   }
 
   private AccessChange correct(AccessChange change) {
@@ -91,8 +92,8 @@ record ClockCorrection(long millis) {
           // The token may have been issued by another clock, so its revocation is never shortened.
           new AccessChange.Revoke(
               new RevokedToken(id, userId, Math.max(expires, correct(expires))));
-      case AccessChange.NoteUse(var uses) ->
-          new AccessChange.NoteUse(
+      case AccessChange.RecordKeyUse(var uses) ->
+          new AccessChange.RecordKeyUse(
               uses.stream()
                   .map(use -> new AccessChange.Use(use.keyId(), correct(use.atMillis())))
                   .toList());
@@ -100,7 +101,7 @@ record ClockCorrection(long millis) {
           new AccessChange.GrantRole(id, role, correct(at));
       case AccessChange.RevokeRole(var id, var role, long at) ->
           new AccessChange.RevokeRole(id, role, correct(at));
-      case AccessChange.DeleteUser _, AccessChange.DeleteKey _, AccessChange.ForRoles _ -> change;
+      case AccessChange.DeleteUser _, AccessChange.DeleteKey _, AccessChange.RoleChange _ -> change;
     };
   }
 

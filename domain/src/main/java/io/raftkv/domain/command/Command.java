@@ -1,12 +1,12 @@
 package io.raftkv.domain.command;
 
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +38,7 @@ public sealed interface Command {
 
   /** A command that the store itself creates. No client sends such a command. */
   sealed interface Internal extends Command
-      permits Expire, NameStore, EndLeases, ForShards, ForClaims {}
+      permits Expire, SetStoreId, EndLeases, ShardOp, TwoPhaseOp {}
 
   /**
    * Sets a key's value, deadline and lease. A compare-and-set is a put with a precondition.
@@ -128,7 +128,7 @@ public sealed interface Command {
    * @param keysAtMost the greatest number of keys that conditions over ranges and deletions of
    *     ranges may visit together. Other commands wait for that long
    */
-  record OrderedTxn(Branches branches, int keysAtMost) implements Command {}
+  record OrderedTxn(TxnTree branches, int keysAtMost) implements Command {}
 
   /**
    * Makes all replicas refuse reads of the revisions before this one. They free the memory later.
@@ -154,12 +154,12 @@ public sealed interface Command {
    *
    * @param above the highest revision of the other store
    */
-  record LeapAhead(long above) implements Command {
+  record BumpRevision(long above) implements Command {
     /** The highest number to start from, which leaves room for the revisions to come. */
     public static final long ABOVE_MAX = 1L << 52;
 
     /** Rejects numbers that no store reaches by writes. */
-    public LeapAhead {
+    public BumpRevision {
       if (above < 0 || above > ABOVE_MAX) {
         throw new IllegalArgumentException("no revision of a store");
       }
@@ -174,21 +174,21 @@ public sealed interface Command {
    * has been applied before, the outcome of that command is returned instead.
    *
    * @param command a command with which a client changes keys
-   * @param fence null while the group does not {@linkplain ShardStep.RequireFences require} one
+   * @param fence null while the group does not {@linkplain ShardCommand.RequireFences require} one
    */
-  record Once(RequestId id, Command command, @Nullable Fence fence) implements Command {
+  record Idempotent(RequestId id, Command command, @Nullable Fence fence) implements Command {
     /** Creates the command without a fence. */
-    public Once(RequestId id, Command command) {
+    public Idempotent(RequestId id, Command command) {
       this(id, command, null);
     }
 
     /** Rejects commands that clients never retry. */
-    public Once {
+    public Idempotent {
       boolean retried =
           switch (command) {
             case Change _, Batch _, Txn _, SetDeadline _, DeleteRange _, OrderedTxn _ -> true;
-            case Once _, SentBy _, ChangeAccess _, Internal _, ForLease _ -> false;
-            case Compact _, LeapAhead _ -> false;
+            case Idempotent _, Authenticated _, ChangeAccess _, Internal _, LeaseCommand _ -> false;
+            case Compact _, BumpRevision _ -> false;
           };
       if (!retried) {
         throw new IllegalArgumentException("clients never retry a command of this kind");
@@ -201,12 +201,13 @@ public sealed interface Command {
    * accepted, the sender's rights are checked again when the command is applied. Without them the
    * command does nothing.
    *
-   * @param command neither another {@code SentBy} nor an {@linkplain Internal internal} command
+   * @param command neither another {@code Authenticated} nor an {@linkplain Internal internal}
+   *     command
    */
-  record SentBy(Authority authority, Command command) implements Command {
+  record Authenticated(AuthContext authority, Command command) implements Command {
     /** Rejects commands that have no sender. */
-    public SentBy {
-      if (command instanceof SentBy || command instanceof Internal) {
+    public Authenticated {
+      if (command instanceof Authenticated || command instanceof Internal) {
         throw new IllegalArgumentException("a command of this kind has no sender");
       }
     }
@@ -216,7 +217,7 @@ public sealed interface Command {
   record ChangeAccess(AccessChange change) implements Command {}
 
   /** Removes expired keys. A key that has been written since its deadline was set is kept. */
-  record Expire(List<Lapsed> lapsed) implements Internal {
+  record Expire(List<ExpiredKey> lapsed) implements Internal {
     /** Copies the list. */
     public Expire {
       lapsed = List.copyOf(lapsed);
@@ -228,22 +229,22 @@ public sealed interface Command {
    *
    * @param revision the revision of the write that set the deadline
    */
-  record Lapsed(Key key, long revision) {}
+  record ExpiredKey(Key key, long revision) {}
 
   /** Changes which keys a group serves, or moves keys between groups. */
-  record ForShards(ShardStep step) implements Internal {}
+  record ShardOp(ShardCommand step) implements Internal {}
 
   /** Takes a step of a transaction over several shards. */
-  record ForClaims(ClaimStep step) implements Internal {}
+  record TwoPhaseOp(TwoPhaseCommand step) implements Internal {}
 
   /**
    * Gives the store its identity. A store that has an identity keeps it.
    *
    * @param id a random number other than {@link #NO_STORE_ID}
    */
-  record NameStore(long id) implements Internal {
+  record SetStoreId(long id) implements Internal {
     /** Rejects {@link #NO_STORE_ID}. */
-    public NameStore {
+    public SetStoreId {
       if (id == NO_STORE_ID) {
         throw new IllegalArgumentException("no identity");
       }
@@ -254,7 +255,7 @@ public sealed interface Command {
    * A command with which a client creates or ends a lease. A lease is a time to live that several
    * keys share. The client renews it; if it does not, the store deletes the keys.
    */
-  sealed interface ForLease extends Command permits GrantLease, RevokeLease {
+  sealed interface LeaseCommand extends Command permits GrantLease, RevokeLease {
     /** Returns the id of the lease. */
     long id();
   }
@@ -268,7 +269,7 @@ public sealed interface Command {
    * @param owner null while no user has a root, and while a member of the cluster knows no owners
    */
   record GrantLease(long id, long timeToLiveMillis, @Nullable LeaseOwner owner)
-      implements ForLease {
+      implements LeaseCommand {
     /** Creates the grant of a lease without an owner. */
     public GrantLease(long id, long timeToLiveMillis) {
       this(id, timeToLiveMillis, null);
@@ -283,7 +284,7 @@ public sealed interface Command {
   }
 
   /** Ends a lease and deletes its keys, all at one revision. */
-  record RevokeLease(long id) implements ForLease {}
+  record RevokeLease(long id) implements LeaseCommand {}
 
   /**
    * Ends leases that nobody has renewed in time, and removes their keys, all at one revision.

@@ -1,9 +1,9 @@
 package io.raftkv.domain.command;
 
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
@@ -23,30 +23,27 @@ public final class CommandPolicy {
    * @param leased returns the keys that are attached to a lease now
    */
   public static Decision decide(
-      Principal caller,
-      Command command,
-      AccessDirectory directory,
-      LongFunction<Iterable<Key>> leased) {
+      Principal caller, Command command, AuthState directory, LongFunction<Iterable<Key>> leased) {
     return switch (command) {
       case Command.Change _,
           Command.SetDeadline _,
           Command.Batch _,
           Command.DeleteRange _,
-          Command.Once _ ->
+          Command.Idempotent _ ->
           decideWrite(caller, command);
       // A transaction that only compares changes nothing, so it needs no right to write.
       case Command.Txn _, Command.OrderedTxn _ ->
-          KeyNeed.decide(caller.rights(), KeyNeed.of(command));
+          KeyAccess.decide(caller.rights(), KeyAccess.of(command));
       case Command.ChangeAccess(var change) -> AccessPolicy.decide(caller, change, directory);
       // Clients send no internal commands, and a sender is taken off before its command is judged.
-      case Command.Internal _, Command.SentBy _ -> new Decision.Denied(Denial.ROLE);
+      case Command.Internal _, Command.Authenticated _ -> new Decision.Denied(Denial.ROLE);
       case Command.GrantLease _ -> AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS);
       // A revocation deletes the keys, and the caller must be allowed to delete each of them.
       case Command.RevokeLease(long id) ->
           AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS) instanceof Decision.Denied denied
               ? denied
               : decideKeys(caller, leased.apply(id));
-      case Command.Compact _, Command.LeapAhead _ ->
+      case Command.Compact _, Command.BumpRevision _ ->
           AccessPolicy.decide(caller.rights(), Action.COMPACT);
     };
   }
@@ -55,7 +52,7 @@ public final class CommandPolicy {
   private static Decision decideWrite(Principal caller, Command command) {
     return AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS) instanceof Decision.Denied denied
         ? denied
-        : KeyNeed.decide(caller.rights(), KeyNeed.of(command));
+        : KeyAccess.decide(caller.rights(), KeyAccess.of(command));
   }
 
   private static Decision decideKeys(Principal caller, Iterable<Key> keys) {
@@ -77,11 +74,11 @@ public final class CommandPolicy {
    */
   public static boolean needsSender(Command command) {
     return switch (command) {
-      case Command.Internal _, Command.SentBy _ -> false;
+      case Command.Internal _, Command.Authenticated _ -> false;
       case Command.ChangeAccess(var change) ->
           !(change instanceof AccessChange.CreateFirstAdmin
               || change instanceof AccessChange.ResetAdmin
-              || change instanceof AccessChange.NoteUse);
+              || change instanceof AccessChange.RecordKeyUse);
       default -> true;
     };
   }

@@ -4,7 +4,7 @@ import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import java.util.List;
 
 /** Estimates how large a command is, and how much work. */
@@ -19,23 +19,24 @@ final class CommandSize {
       case Command.Put _, Command.Delete _, Command.SetDeadline _ -> 1;
       case Command.Batch batch -> batch.changes().size();
       case Command.Txn txn -> Math.max(txn.then().size(), txn.otherwise().size());
-      case Command.Once once -> writes(once.command());
-      case Command.SentBy sent -> writes(sent.command());
-      case Command.ChangeAccess _, Command.NameStore _ -> 1;
+      case Command.Idempotent once -> writes(once.command());
+      case Command.Authenticated sent -> writes(sent.command());
+      case Command.ChangeAccess _, Command.SetStoreId _ -> 1;
       case Command.Expire expire -> expire.lapsed().size();
-      case Command.ForShards(ShardStep step) ->
+      case Command.ShardOp(ShardCommand step) ->
           switch (step) {
-            case ShardStep.Adopt adopt -> Math.max(1, adopt.arrivals().size());
-            case ShardStep.Discard discard -> Math.min(discard.keysAtMost(), WRITES_OF_RANGE_MAX);
+            case ShardCommand.Ingest adopt -> Math.max(1, adopt.arrivals().size());
+            case ShardCommand.Discard discard ->
+                Math.min(discard.keysAtMost(), WRITES_OF_RANGE_MAX);
             default -> 1;
           };
-      case Command.ForClaims(ClaimStep.Commit commit) -> Math.max(1, commit.own().size());
-      case Command.ForClaims(ClaimStep.Settle settle) -> Math.max(1, settle.edits().size());
-      case Command.ForLease _, Command.ForClaims _ -> 1;
+      case Command.TwoPhaseOp(TwoPhaseCommand.Commit commit) -> Math.max(1, commit.own().size());
+      case Command.TwoPhaseOp(TwoPhaseCommand.Resolve settle) -> Math.max(1, settle.edits().size());
+      case Command.LeaseCommand _, Command.TwoPhaseOp _ -> 1;
       case Command.EndLeases end -> end.leases().size();
       case Command.DeleteRange delete -> Math.min(delete.keysAtMost(), WRITES_OF_RANGE_MAX);
       case Command.OrderedTxn txn -> txn.branches().writes();
-      case Command.Compact _, Command.LeapAhead _ -> 1;
+      case Command.Compact _, Command.BumpRevision _ -> 1;
     };
   }
 
@@ -55,28 +56,28 @@ final class CommandSize {
         }
         yield sum;
       }
-      case Command.Once once ->
+      case Command.Idempotent once ->
           (once.fence() == null ? 16 : 96)
               + once.id().client().length()
               + approximateBytes(once.command());
-      case Command.SentBy sent -> 64 + approximateBytes(sent.command());
+      case Command.Authenticated sent -> 64 + approximateBytes(sent.command());
       case Command.ChangeAccess access -> access.change().approximateBytes();
-      case Command.NameStore _ -> 16;
+      case Command.SetStoreId _ -> 16;
       case Command.Expire expire -> {
         int sum = 16;
-        for (Command.Lapsed lapsed : expire.lapsed()) {
+        for (Command.ExpiredKey lapsed : expire.lapsed()) {
           sum += 16 + lapsed.key().size();
         }
         yield sum;
       }
-      case Command.ForShards(ShardStep step) -> step.approximateBytes();
-      case Command.ForClaims(ClaimStep step) -> step.approximateBytes();
+      case Command.ShardOp(ShardCommand step) -> step.approximateBytes();
+      case Command.TwoPhaseOp(TwoPhaseCommand step) -> step.approximateBytes();
       case Command.GrantLease(_, _, LeaseOwner(Key root)) when root != null -> 32 + root.size();
-      case Command.ForLease _ -> 32;
+      case Command.LeaseCommand _ -> 32;
       case Command.EndLeases end -> 32 + 16 * end.leases().size();
       case Command.DeleteRange delete -> 48 + bytes(delete.ranges());
       case Command.OrderedTxn txn -> 16 + txn.branches().approximateBytes();
-      case Command.Compact _, Command.LeapAhead _ -> 16;
+      case Command.Compact _, Command.BumpRevision _ -> 16;
     };
   }
 

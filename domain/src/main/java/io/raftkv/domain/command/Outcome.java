@@ -70,7 +70,7 @@ public sealed interface Outcome {
   record Expired(long revision, int keys) implements Outcome {}
 
   /** The store has this identity. This command or an earlier one set it. */
-  record StoreNamed(long id) implements Outcome {}
+  record StoreIdSet(long id) implements Outcome {}
 
   /**
    * A precondition failed. Nothing was changed.
@@ -185,19 +185,19 @@ public sealed interface Outcome {
    * Another group serves some of the command's keys, or a transaction over several shards has
    * claimed them. Nothing was changed.
    */
-  record Elsewhere() implements Outcome {}
+  record WrongShard() implements Outcome {}
 
   /**
-   * A {@link Command.ForShards} or {@link Command.ForClaims} was applied, or had been before.
+   * A {@link Command.ShardOp} or {@link Command.TwoPhaseOp} was applied, or had been before.
    *
    * @param number the id of an added shard, the new attempt of an advanced one, the number of
    *     discarded keys, or otherwise the group's revision
    * @param hasMore whether the same step must follow, because it did only a part
    */
-  record ShardStepDone(long number, boolean hasMore) implements Outcome {}
+  record ShardCommandApplied(long number, boolean hasMore) implements Outcome {}
 
-  /** A {@link Command.ForShards} does not fit the present state. Nothing was changed. */
-  record ShardStepRefused() implements Outcome {}
+  /** A {@link Command.ShardOp} does not fit the present state. Nothing was changed. */
+  record ShardCommandRejected() implements Outcome {}
 
   /** The command concerns more keys or bytes than it may at once. Nothing was changed. */
   record TooManyKeys() implements Outcome {}

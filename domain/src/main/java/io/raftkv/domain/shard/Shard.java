@@ -100,8 +100,8 @@ public record Shard(
   }
 
   /** Returns the move that is under way, or the last one. */
-  public Move move() {
-    return new Move(id, stage.compareTo(Stage.RETURNING) >= 0);
+  public RangeTransfer move() {
+    return new RangeTransfer(id, stage.compareTo(Stage.RETURNING) >= 0);
   }
 
   /** Returns the same shard in a later attempt. */

@@ -6,24 +6,24 @@ import java.util.List;
 
 /** An entry of a group's state that says which keys are whose. */
 public sealed interface ShardEntry
-    permits ShardEntry.Holding,
+    permits ShardEntry.OwnedRanges,
         ShardEntry.LastId,
-        ShardEntry.Together,
-        ShardEntry.Handover,
-        ShardEntry.ClaimGate,
-        ShardEntry.Loan,
-        ShardEntry.KeepsLapsed,
+        ShardEntry.NoSplitRange,
+        ShardEntry.CompletedTransfer,
+        ShardEntry.PrepareGate,
+        ShardEntry.LeaseShard,
+        ShardEntry.KeepsExpired,
         ShardEntry.RequiresFences,
         Shard,
-        Claim {
+        TxnIntent {
   /**
    * The keys that the group serves. A group without this entry serves all keys.
    *
    * @param attempt the latest attempt to move keys here; 0 if there was none
    */
-  record Holding(KeyRanges held, long attempt) implements ShardEntry {
+  record OwnedRanges(KeyRanges held, long attempt) implements ShardEntry {
     /** Rejects a negative attempt. */
-    public Holding {
+    public OwnedRanges {
       if (attempt < 0) {
         throw new IllegalArgumentException("a negative attempt");
       }
@@ -46,9 +46,9 @@ public sealed interface ShardEntry
    * @param quotaBytes the memory that the keys may use while they are a shard of their own; 0 for
    *     no limit of their own
    */
-  record Together(KeyRange range, long quotaBytes) implements ShardEntry {
+  record NoSplitRange(KeyRange range, long quotaBytes) implements ShardEntry {
     /** Brings the range into its usual form. Rejects impossible values. */
-    public Together {
+    public NoSplitRange {
       List<KeyRange> parts = KeyRanges.of(List.of(range)).parts();
       if (parts.isEmpty() || quotaBytes < 0) {
         throw new IllegalArgumentException("impossible keys to keep together");
@@ -64,7 +64,8 @@ public sealed interface ShardEntry
    * @param source the group that had the keys before
    * @param attempt the attempt in which the source gave the keys away
    */
-  record Handover(KeyRange range, long source, long attempt, long atMillis) implements ShardEntry {}
+  record CompletedTransfer(KeyRange range, long source, long attempt, long atMillis)
+      implements ShardEntry {}
 
   /**
    * The terms on which a group takes claims.
@@ -72,14 +73,14 @@ public sealed interface ShardEntry
    * @param granted the number of claims that the group has ever granted
    * @param pausedUntilMillis the replicated time before which the group grants no more
    */
-  record ClaimGate(long granted, long pausedUntilMillis) implements ShardEntry {}
+  record PrepareGate(long granted, long pausedUntilMillis) implements ShardEntry {}
 
-  /** The note that the group has applied {@link ShardStep.KeepLapsed}. */
-  record KeepsLapsed() implements ShardEntry {}
+  /** The note that the group has applied {@link ShardCommand.KeepExpired}. */
+  record KeepsExpired() implements ShardEntry {}
 
-  /** The note that the group has applied {@link ShardStep.RequireFences}. */
+  /** The note that the group has applied {@link ShardCommand.RequireFences}. */
   record RequiresFences() implements ShardEntry {}
 
   /** The first group's note that a shard may have a copy of a lease. */
-  record Loan(long lease, long shard) implements ShardEntry {}
+  record LeaseShard(long lease, long shard) implements ShardEntry {}
 }

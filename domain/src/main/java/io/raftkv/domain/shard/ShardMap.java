@@ -23,12 +23,14 @@ public final class ShardMap {
   private final List<Shard> all;
   private final List<Shard> live;
   private final Map<Long, Shard> byId = new HashMap<>();
-  private final List<ShardEntry.Together> together;
-  private final List<ShardEntry.Handover> handovers;
+  private final List<ShardEntry.NoSplitRange> together;
+  private final List<ShardEntry.CompletedTransfer> handovers;
 
   /** Creates a table of these entries. */
   public ShardMap(
-      List<Shard> shards, List<ShardEntry.Together> together, List<ShardEntry.Handover> handovers) {
+      List<Shard> shards,
+      List<ShardEntry.NoSplitRange> together,
+      List<ShardEntry.CompletedTransfer> handovers) {
     this.all = List.copyOf(shards);
     this.live =
         shards.stream()
@@ -51,12 +53,12 @@ public final class ShardMap {
   }
 
   /** Returns the ranges that no border between shards may cut. */
-  public List<ShardEntry.Together> together() {
+  public List<ShardEntry.NoSplitRange> together() {
     return together;
   }
 
   /** Returns the moves that ended lately, the oldest first. */
-  public List<ShardEntry.Handover> handovers() {
+  public List<ShardEntry.CompletedTransfer> handovers() {
     return handovers;
   }
 
@@ -86,7 +88,7 @@ public final class ShardMap {
   }
 
   /** Returns keys that are kept together, and lie partly in the range; null if there are none. */
-  public ShardEntry.@Nullable Together cutBy(KeyRange range) {
+  public ShardEntry.@Nullable NoSplitRange cutBy(KeyRange range) {
     return together.stream().filter(kept -> cuts(range, kept.range())).findFirst().orElse(null);
   }
 
@@ -175,7 +177,7 @@ public final class ShardMap {
 
   /** Returns the memory that the shard may use; 0 if it has no quota of its own. */
   public long quotaOf(Shard shard) {
-    for (ShardEntry.Together kept : together()) {
+    for (ShardEntry.NoSplitRange kept : together()) {
       if (kept.range().equals(shard.range())) {
         return kept.quotaBytes();
       }

@@ -159,7 +159,7 @@ public final class ChangeHistory {
    */
   void countMoved(VersionedValue version) {
     if (at(version.modRevision()) != null) {
-      long size = Footprint.ofValue(version.value().size());
+      long size = MemoryEstimate.ofValue(version.value().size());
       movedBytes.merge(version.modRevision(), size, Long::sum);
       bytes.addAndGet(size);
       trim();

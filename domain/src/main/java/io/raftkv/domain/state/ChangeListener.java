@@ -31,5 +31,5 @@ public interface ChangeListener {
   default void replaced() {}
 
   /** Called when readers see the view. Called on the apply thread; must not block or throw. */
-  default void published(View view) {}
+  default void published(AppliedState view) {}
 }

@@ -1,6 +1,6 @@
 package io.raftkv.domain.state;
 
-import io.raftkv.domain.command.Command.Lapsed;
+import io.raftkv.domain.command.Command.ExpiredKey;
 import io.raftkv.domain.key.Key;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +22,7 @@ public final class DeadlineIndex {
   private record Deadline(long atMillis, long revision, Key key) {}
 
   /** Returns at most {@code atMost} keys whose deadline has passed, the earliest deadline first. */
-  public List<Lapsed> due(long nowMillis, int atMost) {
+  public List<ExpiredKey> due(long nowMillis, int atMost) {
     return due(nowMillis, atMost, Long.MAX_VALUE, _ -> true);
   }
 
@@ -31,15 +31,15 @@ public final class DeadlineIndex {
    *
    * @param bytesMax the size of the keys after which no more follow
    */
-  public List<Lapsed> due(long nowMillis, int atMost, long bytesMax, Predicate<Key> isWanted) {
-    List<Lapsed> due = new ArrayList<>();
+  public List<ExpiredKey> due(long nowMillis, int atMost, long bytesMax, Predicate<Key> isWanted) {
+    List<ExpiredKey> due = new ArrayList<>();
     long bytes = 0;
     for (Deadline deadline : deadlines) {
       if (deadline.atMillis() > nowMillis || due.size() == atMost || bytes >= bytesMax) {
         break;
       }
       if (isWanted.test(deadline.key())) {
-        due.add(new Lapsed(deadline.key(), deadline.revision()));
+        due.add(new ExpiredKey(deadline.key(), deadline.revision()));
         bytes += deadline.key().size();
       }
     }

@@ -137,7 +137,7 @@ public final class KeySpace {
       bytes += versioned.bytesReplacedOf(previous);
       if (replaced != null && replaced != previous && !replaced.isTombstone()) {
         // No reader sees this version, but the history holds it.
-        bytes += Footprint.ofValue(replaced.value().size());
+        bytes += MemoryEstimate.ofValue(replaced.value().size());
       }
       history.add(new Superseded(versioned.isTombstone() ? key : null, versioned, bytes));
       historyBytes += bytes;

@@ -85,13 +85,15 @@ public final class LeaseTable {
     return () -> endListeners.remove(listener);
   }
 
-  /** Returns the {@link Footprint} of the leases whose roots are in the range, without keys. */
+  /**
+   * Returns the {@link MemoryEstimate} of the leases whose roots are in the range, without keys.
+   */
   public long bytesOfRoots(KeyRange range) {
     long count = 0;
     for (Owned owned : range.within(byRoot).values()) {
       count += owned.leases();
     }
-    return count * Footprint.LEASE_BYTES;
+    return count * MemoryEstimate.LEASE_BYTES;
   }
 
   /** Returns whether the command revokes a lease that does not exist for the caller. */

@@ -1,6 +1,6 @@
 package io.raftkv.domain.state;
 
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -25,16 +25,16 @@ public final class MergedState implements StateSource {
   private static final Comparator<Key> FIRST_TO_LAST =
       Comparator.nullsFirst(Comparator.naturalOrder());
 
-  private final StateFrame frame;
+  private final StateMetadata frame;
   private final List<Part> parts;
   private final Map<Long, Lease> leases = new TreeMap<>();
-  private final View view;
+  private final AppliedState view;
 
   /** The keys of a range, and the image that has them. */
-  private record Part(KeyRange range, HeldKeys image) {}
+  private record Part(KeyRange range, OwnedKeys image) {}
 
   /** Merges images that share no key, and must stay open meanwhile. Reads all keys once. */
-  public MergedState(StateFrame frame, List<? extends HeldKeys> images) {
+  public MergedState(StateMetadata frame, List<? extends OwnedKeys> images) {
     this(frame, images, Map.of());
   }
 
@@ -43,7 +43,8 @@ public final class MergedState implements StateSource {
    *
    * @param ended leases that ended before the frame was taken, by id; those that keys name are kept
    */
-  public MergedState(StateFrame frame, List<? extends HeldKeys> images, Map<Long, Lease> ended) {
+  public MergedState(
+      StateMetadata frame, List<? extends OwnedKeys> images, Map<Long, Lease> ended) {
     this.frame = frame;
     this.parts =
         images.stream()
@@ -55,9 +56,9 @@ public final class MergedState implements StateSource {
   }
 
   /** Returns whether exactly one image holds each key. Otherwise keys moved between the images. */
-  public static boolean isWhole(List<? extends HeldKeys> images) {
+  public static boolean isWhole(List<? extends OwnedKeys> images) {
     KeyRanges known = KeyRanges.NONE;
-    for (HeldKeys image : images) {
+    for (OwnedKeys image : images) {
       if (!known.and(image.held()).isEmpty()) {
         return false;
       }
@@ -66,7 +67,7 @@ public final class MergedState implements StateSource {
     return known.isAll();
   }
 
-  private View measure(Map<Long, Lease> ended) {
+  private AppliedState measure(Map<Long, Lease> ended) {
     StateCheck check = new StateCheck();
     shards().forEach(check::add);
     if (compacted() != Command.Compact.NEVER) {
@@ -94,12 +95,12 @@ public final class MergedState implements StateSource {
         });
     directory().forEach(check::add);
     clients().forEach(check::add);
-    View from = frame.view();
+    AppliedState from = frame.view();
     long revision = from.revision();
     for (Part part : parts) {
       revision = Math.max(revision, part.image().revision());
     }
-    return new View(
+    return new AppliedState(
         from.appliedTerm(),
         from.appliedIndex(),
         revision,
@@ -115,7 +116,7 @@ public final class MergedState implements StateSource {
   }
 
   @Override
-  public View view() {
+  public AppliedState view() {
     return view;
   }
 
@@ -162,12 +163,12 @@ public final class MergedState implements StateSource {
   }
 
   @Override
-  public List<DirectoryEntry> directory() {
+  public List<AuthEntry> directory() {
     return frame.directory();
   }
 
   @Override
-  public List<ClientRequests> clients() {
+  public List<ClientSession> clients() {
     return frame.clients();
   }
 }

@@ -70,7 +70,7 @@ final class OutcomePacker {
           Outcome.Expired _,
           Outcome.RequestForgotten _,
           Outcome.RequestIdReused _,
-          Outcome.StoreNamed _,
+          Outcome.StoreIdSet _,
           Outcome.TooManyClients _,
           Outcome.LeaseGranted _,
           Outcome.LeaseExists _,
@@ -79,9 +79,9 @@ final class OutcomePacker {
           Outcome.Compacted _,
           Outcome.AlreadyCompacted _,
           Outcome.RevisionNotReached _,
-          Outcome.Elsewhere _,
-          Outcome.ShardStepDone _,
-          Outcome.ShardStepRefused _ ->
+          Outcome.WrongShard _,
+          Outcome.ShardCommandApplied _,
+          Outcome.ShardCommandRejected _ ->
           throw new IllegalArgumentException("clients never retry a command with this outcome");
       case Outcome.RangeDeleted(long revision, long keys, _) -> {
         tagged(

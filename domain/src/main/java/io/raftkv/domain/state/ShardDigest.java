@@ -4,10 +4,10 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.Claim;
-import io.raftkv.domain.shard.Edit;
+import io.raftkv.domain.shard.Mutation;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.TxnIntent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -31,7 +31,7 @@ final class ShardDigest {
 
   private void write(ShardEntry entry) {
     switch (entry) {
-      case ShardEntry.Holding(KeyRanges held, long attempt) ->
+      case ShardEntry.OwnedRanges(KeyRanges held, long attempt) ->
           head(1, attempt).ranges(held.parts());
       case ShardEntry.LastId(long id) -> head(2, id).ranges(List.of());
       case Shard shard -> {
@@ -44,17 +44,18 @@ final class ShardDigest {
           head(shard.automatic() ? 1 : 0, shard.partner());
         }
       }
-      case ShardEntry.Together(KeyRange range, long quota) -> head(4, quota).ranges(List.of(range));
-      case ShardEntry.Handover(KeyRange range, long source, long attempt, long at) ->
+      case ShardEntry.NoSplitRange(KeyRange range, long quota) ->
+          head(4, quota).ranges(List.of(range));
+      case ShardEntry.CompletedTransfer(KeyRange range, long source, long attempt, long at) ->
           head(5, source, attempt, at).ranges(List.of(range));
-      case ShardEntry.ClaimGate(long granted, long until) -> head(6, granted, until);
-      case ShardEntry.Loan(long lease, long shard) -> head(8, lease, shard);
-      case ShardEntry.KeepsLapsed _ -> head(30);
+      case ShardEntry.PrepareGate(long granted, long until) -> head(6, granted, until);
+      case ShardEntry.LeaseShard(long lease, long shard) -> head(8, lease, shard);
+      case ShardEntry.KeepsExpired _ -> head(30);
       case ShardEntry.RequiresFences _ -> head(31);
-      case Claim(UUID id, long home, KeyRanges keys, List<Claim.Share> owed) -> {
+      case TxnIntent(UUID id, long home, KeyRanges keys, List<TxnIntent.ShardWrites> owed) -> {
         head(7, id.getMostSignificantBits(), id.getLeastSignificantBits(), home)
             .ranges(keys.parts());
-        for (Claim.Share share : owed) {
+        for (TxnIntent.ShardWrites share : owed) {
           head(0, share.group());
           share.edits().forEach(this::edit);
         }
@@ -62,9 +63,9 @@ final class ShardDigest {
     }
   }
 
-  private void edit(Edit edit) {
+  private void edit(Mutation edit) {
     head(1).ranges(List.of(edit.range()));
-    if (edit instanceof Edit.Put(_, Value value, long deadline, long lease)) {
+    if (edit instanceof Mutation.Put(_, Value value, long deadline, long lease)) {
       head(2, deadline, lease, value == null ? -1 : value.size());
       if (value != null) {
         value.writeTo(room(value.size()));

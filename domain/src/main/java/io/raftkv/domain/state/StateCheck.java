@@ -1,7 +1,7 @@
 package io.raftkv.domain.state;
 
-import io.raftkv.domain.access.AccessDirectory;
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateCheck implements StateSink {
   final StateHash hash = new StateHash();
-  final AccessDirectory directory = new AccessDirectory(hash);
-  final RequestLedger requests;
+  final AuthState directory = new AuthState(hash);
+  final ClientTable requests;
   final LeaseTable leases = new LeaseTable();
-  final Territory territory = new Territory(hash);
+  final ShardOwnership territory = new ShardOwnership(hash);
   private long keys;
   private long compacted = Command.Compact.NEVER;
   private @Nullable Key last;
@@ -28,7 +28,7 @@ public final class StateCheck implements StateSink {
   }
 
   StateCheck(RequestLimits limits) {
-    requests = new RequestLedger(limits, hash);
+    requests = new ClientTable(limits, hash);
   }
 
   @Override
@@ -70,12 +70,12 @@ public final class StateCheck implements StateSink {
   }
 
   @Override
-  public void add(DirectoryEntry entry) {
+  public void add(AuthEntry entry) {
     directory.load(entry);
   }
 
   @Override
-  public void add(ClientRequests client) {
+  public void add(ClientSession client) {
     requests.load(client);
   }
 
@@ -85,7 +85,7 @@ public final class StateCheck implements StateSink {
   }
 
   /** Returns the users and API keys that have been added so far. */
-  public AccessDirectory directory() {
+  public AuthState directory() {
     return directory;
   }
 

@@ -1,10 +1,10 @@
 package io.raftkv.domain.state;
 
 import io.raftkv.domain.access.ApiKey;
-import io.raftkv.domain.access.CredentialDemand;
-import io.raftkv.domain.access.DirectoryEntry;
-import io.raftkv.domain.access.DirectoryHead;
-import io.raftkv.domain.access.DirectoryWatcher;
+import io.raftkv.domain.access.AuthEnabled;
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.access.AuthRevision;
+import io.raftkv.domain.access.AuthStateListener;
 import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Source: D. Clarke et al., "Incremental Multiset Hash Functions and Their Application to Memory
  * Integrity Checking" (ASIACRYPT 2003), MSet-Add-Hash. Not thread-safe.
  */
-final class StateHash implements DirectoryWatcher {
+final class StateHash implements AuthStateListener {
   private static final int FIXED_BYTES = 64;
 
   /** A marker for a client, in place of a key's length, which is never negative. */
@@ -112,35 +112,35 @@ final class StateHash implements DirectoryWatcher {
   }
 
   /** Adds the client's own data, without its requests. */
-  void add(PackedRequests client) {
+  void add(PackedSession client) {
     digest(client);
     addDigest();
   }
 
-  void remove(PackedRequests client) {
+  void remove(PackedSession client) {
     digest(client);
     subtractDigest();
   }
 
   /** Adds a remembered request of the client. */
-  void add(String client, ClientRequests.Answered request) {
+  void add(String client, ClientSession.Completed request) {
     digest(client, request);
     addDigest();
   }
 
-  void remove(String client, ClientRequests.Answered request) {
+  void remove(String client, ClientSession.Completed request) {
     digest(client, request);
     subtractDigest();
   }
 
   @Override
-  public void added(DirectoryEntry entry) {
+  public void added(AuthEntry entry) {
     digest(entry);
     addDigest();
   }
 
   @Override
-  public void removed(DirectoryEntry entry) {
+  public void removed(AuthEntry entry) {
     digest(entry);
     subtractDigest();
   }
@@ -191,7 +191,7 @@ final class StateHash implements DirectoryWatcher {
     end();
   }
 
-  private void digest(PackedRequests client) {
+  private void digest(PackedSession client) {
     begin(FIXED_BYTES + client.client().length());
     head.putInt(CLIENT);
     put(client.client());
@@ -200,7 +200,7 @@ final class StateHash implements DirectoryWatcher {
     end();
   }
 
-  private void digest(String client, ClientRequests.Answered request) {
+  private void digest(String client, ClientSession.Completed request) {
     Outcome outcome = request.outcome();
     int repeated =
         switch (outcome) {
@@ -239,7 +239,7 @@ final class StateHash implements DirectoryWatcher {
       case Outcome.AccessChanged _,
           Outcome.AccessRefused _,
           Outcome.Denied _,
-          Outcome.StoreNamed _,
+          Outcome.StoreIdSet _,
           Outcome.LeaseGranted _,
           Outcome.LeaseExists _,
           Outcome.LeaseNotFound _,
@@ -247,9 +247,9 @@ final class StateHash implements DirectoryWatcher {
           Outcome.Compacted _,
           Outcome.AlreadyCompacted _,
           Outcome.RevisionNotReached _,
-          Outcome.Elsewhere _,
-          Outcome.ShardStepDone _,
-          Outcome.ShardStepRefused _ ->
+          Outcome.WrongShard _,
+          Outcome.ShardCommandApplied _,
+          Outcome.ShardCommandRejected _ ->
           throw new IllegalArgumentException("clients never retry a command with this outcome");
       case Outcome.RangeDeleted(long revision, long keys, _) -> fields(24, revision, keys);
       case Outcome.TooManyKeys _ -> fields(25, 0, 0);
@@ -264,9 +264,9 @@ final class StateHash implements DirectoryWatcher {
     end();
   }
 
-  private void digest(DirectoryEntry entry) {
+  private void digest(AuthEntry entry) {
     switch (entry) {
-      case DirectoryHead(long revision) -> {
+      case AuthRevision(long revision) -> {
         begin(FIXED_BYTES);
         head.putInt(DIRECTORY);
         fields(1, revision, 0);
@@ -317,7 +317,7 @@ final class StateHash implements DirectoryWatcher {
         text(role.name().getBytes(StandardCharsets.UTF_8));
         role.permissions().forEach(this::permission);
       }
-      case CredentialDemand(String secret) -> {
+      case AuthEnabled(String secret) -> {
         begin(FIXED_BYTES + secret.length());
         head.putInt(DIRECTORY);
         fields(6, 0, 0);

@@ -1,6 +1,6 @@
 package io.raftkv.domain.state;
 
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
@@ -15,25 +15,25 @@ import java.util.function.Predicate;
  * more memory than {@link Retention#imageBytes}, the image {@linkplain #isVoid becomes void}. An
  * image is created on the apply thread, read by any one thread and closed by any.
  */
-public final class StateImage implements StateSource, HeldKeys {
+public final class StateImage implements StateSource, OwnedKeys {
   private final KeySpace keySpace;
-  private final View view;
+  private final AppliedState view;
   private final List<Lease> leases;
   private final long compacted;
   private final int longestKeyBytes;
-  private final List<DirectoryEntry> directory;
-  private final List<ClientRequests> clients;
+  private final List<AuthEntry> directory;
+  private final List<ClientSession> clients;
   private final List<ShardEntry> shards;
   private volatile boolean spoiled;
   private volatile boolean onlyHeld;
 
   StateImage(
       KeySpace keySpace,
-      View view,
+      AppliedState view,
       List<Lease> leases,
       long compacted,
-      List<DirectoryEntry> directory,
-      List<ClientRequests> clients,
+      List<AuthEntry> directory,
+      List<ClientSession> clients,
       List<ShardEntry> shards) {
     this.keySpace = keySpace;
     this.view = view;
@@ -47,7 +47,7 @@ public final class StateImage implements StateSource, HeldKeys {
   }
 
   @Override
-  public View view() {
+  public AppliedState view() {
     return view;
   }
 
@@ -107,7 +107,7 @@ public final class StateImage implements StateSource, HeldKeys {
   @Override
   public KeyRanges held() {
     for (ShardEntry entry : shards) {
-      if (entry instanceof ShardEntry.Holding(KeyRanges held, long _)) {
+      if (entry instanceof ShardEntry.OwnedRanges(KeyRanges held, long _)) {
         return held;
       }
     }
@@ -125,12 +125,12 @@ public final class StateImage implements StateSource, HeldKeys {
   }
 
   @Override
-  public List<DirectoryEntry> directory() {
+  public List<AuthEntry> directory() {
     return directory;
   }
 
   @Override
-  public List<ClientRequests> clients() {
+  public List<ClientSession> clients() {
     return clients;
   }
 

@@ -1,7 +1,7 @@
 package io.raftkv.domain.state;
 
-import io.raftkv.domain.access.AccessDirectory;
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardEntry;
@@ -14,10 +14,10 @@ public final class StateLoader implements StateSink {
   final DeadlineIndex deadlines = new DeadlineIndex();
   private final StateCheck check;
   final StateHash hash;
-  final AccessDirectory directory;
-  final RequestLedger requests;
+  final AuthState directory;
+  final ClientTable requests;
   final LeaseTable leases;
-  final Territory territory;
+  final ShardOwnership territory;
   private long bytes;
   private IntConsumer onKey = _ -> {};
 
@@ -65,16 +65,16 @@ public final class StateLoader implements StateSink {
     keySpace.add(key, versioned);
     deadlines.add(key, versioned);
     leases.attach(key, versioned);
-    bytes += Footprint.of(key, versioned);
+    bytes += MemoryEstimate.of(key, versioned);
   }
 
   @Override
-  public void add(DirectoryEntry entry) {
+  public void add(AuthEntry entry) {
     check.add(entry);
   }
 
   @Override
-  public void add(ClientRequests client) {
+  public void add(ClientSession client) {
     check.add(client);
   }
 
@@ -83,7 +83,7 @@ public final class StateLoader implements StateSink {
     check.add(entry);
   }
 
-  /** Returns the {@link Footprint} of the keys. */
+  /** Returns the {@link MemoryEstimate} of the keys. */
   long bytes() {
     return bytes;
   }

@@ -1,21 +1,21 @@
 package io.raftkv.domain.state;
 
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.AccessDirectory;
 import io.raftkv.domain.access.AccessRefusal;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Resolution;
-import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.CommandPolicy;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -34,22 +34,22 @@ public final class StateMachine {
    */
   private static final long BEHIND_MILLIS = 2 * CommandBatch.CLOCKS_APART_MILLIS;
 
-  private static final Outcome ELSEWHERE = new Outcome.Elsewhere();
+  private static final Outcome ELSEWHERE = new Outcome.WrongShard();
   private static final Outcome DENIED_ANONYMOUS = new Outcome.Denied(Denial.NO_CREDENTIAL);
 
   private volatile Retention retention;
   private final RequestLimits limits;
   private final ChangeListener listener;
   private StateHash hash = new StateHash();
-  private volatile Territory territory = new Territory(hash);
-  private volatile KeyWriter keys;
-  private LeaseWriter leases; // apply thread only
-  private volatile AccessDirectory directory = new AccessDirectory(hash);
-  private volatile RequestLedger requests; // others may only recall
+  private volatile ShardOwnership territory = new ShardOwnership(hash);
+  private volatile KeyApplier keys;
+  private LeaseApplier leases; // apply thread only
+  private volatile AuthState directory = new AuthState(hash);
+  private volatile ClientTable requests; // others may only recall
   private long storeId = Command.NO_STORE_ID; // apply thread only; others read it from the view
   private volatile long bytes; // not part of the view, because snapshots store views
   private volatile long requestBytes;
-  private volatile View view = new View(0, 0, 0, 0, 0, hash.current());
+  private volatile AppliedState view = new AppliedState(0, 0, 0, 0, 0, hash.current());
 
   /** Creates an empty state that tells the listener of each change. */
   public StateMachine(Retention retention, ChangeListener listener) {
@@ -60,9 +60,9 @@ public final class StateMachine {
   public StateMachine(Retention retention, RequestLimits limits, ChangeListener listener) {
     this.retention = retention;
     this.limits = limits;
-    this.requests = new RequestLedger(limits, hash);
-    this.keys = new KeyWriter(() -> this.retention, hash, territory, listener);
-    this.leases = new LeaseWriter(keys, hash, listener);
+    this.requests = new ClientTable(limits, hash);
+    this.keys = new KeyApplier(() -> this.retention, hash, territory, listener);
+    this.leases = new LeaseApplier(keys, hash, listener);
     this.listener = listener;
   }
 
@@ -72,13 +72,13 @@ public final class StateMachine {
   }
 
   /** Returns the view that readers may see now. */
-  public View view() {
+  public AppliedState view() {
     return view;
   }
 
   /**
-   * Returns the approximate memory of the keys and leases, in bytes, as {@link Footprint} estimates
-   * it.
+   * Returns the approximate memory of the keys and leases, in bytes, as {@link MemoryEstimate}
+   * estimates it.
    */
   public long bytes() {
     return bytes;
@@ -100,7 +100,7 @@ public final class StateMachine {
   }
 
   /** Returns the users, API keys and revoked tokens. */
-  public AccessDirectory directory() {
+  public AuthState directory() {
     return directory;
   }
 
@@ -117,7 +117,7 @@ public final class StateMachine {
   }
 
   /** Returns which keys the group serves, and the table of shards. */
-  public Territory territory() {
+  public ShardOwnership territory() {
     return territory;
   }
 
@@ -161,7 +161,7 @@ public final class StateMachine {
     requestBytes = requests.bytes();
     keys.keySpace().publishCounts(keys.revision());
     view =
-        new View(
+        new AppliedState(
             entry.term(),
             entry.index(),
             keys.revision(),
@@ -181,7 +181,7 @@ public final class StateMachine {
    * so clients' watches, conditions and tokens from before the restore end.
    */
   private void beginAfterRestore(long proposedAtMillis) {
-    long from = RestoredRevisions.after(keys.revision(), proposedAtMillis);
+    long from = RevisionBump.after(keys.revision(), proposedAtMillis);
     keys.skipTo(from);
     directory.endTokens(from);
   }
@@ -231,7 +231,7 @@ public final class StateMachine {
    * @throws IllegalStateException if the loaded state is older than the current one
    * @throws IllegalArgumentException if the view does not belong to the loaded state
    */
-  public void install(StateLoader loaded, View at) {
+  public void install(StateLoader loaded, AppliedState at) {
     if (at.appliedIndex() < view.appliedIndex()) {
       throw new IllegalStateException(
           "the state of entry "
@@ -245,8 +245,8 @@ public final class StateMachine {
     loaded.keySpace.beginHistoryAt(at.revision());
     loaded.requests.setTime(at.clockMillis());
     hash = loaded.hash;
-    keys = new KeyWriter(() -> retention, loaded, listener, at);
-    leases = new LeaseWriter(keys, hash, listener);
+    keys = new KeyApplier(() -> retention, loaded, listener, at);
+    leases = new LeaseApplier(keys, hash, listener);
     directory = loaded.directory;
     requests = loaded.requests; // before the territory, whose attempt vouches for them
     territory = loaded.territory;
@@ -259,7 +259,8 @@ public final class StateMachine {
   }
 
   private Outcome apply(Command command) {
-    boolean isWrapped = command instanceof Command.Once || command instanceof Command.SentBy;
+    boolean isWrapped =
+        command instanceof Command.Idempotent || command instanceof Command.Authenticated;
     if (!isWrapped && !territory.admits(command)) {
       return ELSEWHERE;
     }
@@ -269,24 +270,24 @@ public final class StateMachine {
       case Command.Batch batch -> keys.batch(batch);
       case Command.Txn txn -> keys.txn(txn);
       case Command.SetDeadline set -> keys.setDeadline(set);
-      case Command.Once once -> once(once, null);
-      case Command.SentBy sent -> sentBy(sent);
+      case Command.Idempotent once -> once(once, null);
+      case Command.Authenticated sent -> sentBy(sent);
       case Command.ChangeAccess(AccessChange change) -> changeAccess(change, false);
       case Command.Expire expire -> keys.expire(expire);
-      case Command.NameStore(long id) -> {
+      case Command.SetStoreId(long id) -> {
         storeId = storeId == Command.NO_STORE_ID ? id : storeId;
-        yield new Outcome.StoreNamed(storeId);
+        yield new Outcome.StoreIdSet(storeId);
       }
       case Command.GrantLease grant -> leases.grant(grant);
       case Command.RevokeLease revoke -> leases.revoke(revoke);
       case Command.EndLeases end -> leases.end(end);
-      case Command.ForShards(ShardStep step) -> apply(step);
-      case Command.ForClaims(ClaimStep step) ->
-          new ClaimWriter(territory, keys, requests).apply(step);
-      case Command.DeleteRange delete -> RangeRemoval.apply(keys, delete);
-      case Command.OrderedTxn txn -> OrderedRun.apply(keys, txn);
+      case Command.ShardOp(ShardCommand step) -> apply(step);
+      case Command.TwoPhaseOp(TwoPhaseCommand step) ->
+          new IntentApplier(territory, keys, requests).apply(step);
+      case Command.DeleteRange delete -> DeleteRangeApplier.apply(keys, delete);
+      case Command.OrderedTxn txn -> OrderedTxnApplier.apply(keys, txn);
       case Command.Compact compact -> keys.compact(compact);
-      case Command.LeapAhead(long above) -> leapAhead(above);
+      case Command.BumpRevision(long above) -> leapAhead(above);
     };
   }
 
@@ -302,30 +303,30 @@ public final class StateMachine {
 
   /** Returns why a client's command would be denied now, or null if it would not. */
   public @Nullable Denial judge(Command command) {
-    if (command instanceof Command.SentBy sent) {
+    if (command instanceof Command.Authenticated sent) {
       return denial(sent, view.clockMillis());
     }
     return isAnonymous(command) ? Denial.NO_CREDENTIAL : null;
   }
 
-  private Outcome apply(ShardStep step) {
-    if (step instanceof ShardStep.AdoptDirectory adopt) {
-      directory = DirectoryCopy.newer(directory, adopt, hash);
-    } else if (step instanceof ShardStep.AmendDirectory amend) {
-      directory = DirectoryCopy.amended(directory, amend, hash);
+  private Outcome apply(ShardCommand step) {
+    if (step instanceof ShardCommand.InstallAuthState adopt) {
+      directory = AuthStateCopy.newer(directory, adopt, hash);
+    } else if (step instanceof ShardCommand.AmendAuthState amend) {
+      directory = AuthStateCopy.amended(directory, amend, hash);
     } else {
-      return new ShardWriter(territory, keys, leases, requests.nowMillis()).apply(step);
+      return new ShardApplier(territory, keys, leases, requests.nowMillis()).apply(step);
     }
-    return new Outcome.ShardStepDone(directory.revision(), false);
+    return new Outcome.ShardCommandApplied(directory.revision(), false);
   }
 
-  private Outcome sentBy(Command.SentBy sent) {
+  private Outcome sentBy(Command.Authenticated sent) {
     Denial denial = denial(sent, requests.nowMillis());
     if (denial != null) {
       return new Outcome.Denied(denial);
     }
     return switch (sent.command()) {
-      case Command.Once once -> once(once, sent.authority());
+      case Command.Idempotent once -> once(once, sent.authority());
       case Command.ChangeAccess(AccessChange change) -> changeAccess(change, true);
       case Command other -> apply(other);
     };
@@ -345,7 +346,7 @@ public final class StateMachine {
    * directory itself is always checked again, and so is a revocation, since the keys of the lease
    * may have changed.
    */
-  private @Nullable Denial denial(Command.SentBy sent, long nowMillis) {
+  private @Nullable Denial denial(Command.Authenticated sent, long nowMillis) {
     if (sent.authority().directoryRevision() == directory.revision()
         && !(sent.command() instanceof Command.ChangeAccess)
         && !(sent.command() instanceof Command.RevokeLease)) {
@@ -365,8 +366,8 @@ public final class StateMachine {
   }
 
   private Outcome leapAhead(long above) {
-    if (!RestoredRevisions.isFarAbove(keys.revision(), above)) {
-      keys.skipTo(RestoredRevisions.after(Math.max(keys.revision(), above), requests.nowMillis()));
+    if (!RevisionBump.isFarAbove(keys.revision(), above)) {
+      keys.skipTo(RevisionBump.after(Math.max(keys.revision(), above), requests.nowMillis()));
     }
     return new Outcome.Compacted(keys.revision());
   }
@@ -383,15 +384,15 @@ public final class StateMachine {
         : new Outcome.AccessRefused(refusal);
   }
 
-  private Outcome once(Command.Once once, @Nullable Authority sender) {
+  private Outcome once(Command.Idempotent once, @Nullable AuthContext sender) {
     Outcome known =
         territory.hasMovedPast(once.fence()) ? ELSEWHERE : requests.answer(sender, once);
     if (known != null) {
       return known;
     }
     Outcome outcome = apply(once.command());
-    if (Retries.isFinal(outcome)) {
-      requests.remember(Retries.clientOf(sender, once.id()), once.id().sequence(), outcome);
+    if (DedupRules.isFinal(outcome)) {
+      requests.remember(DedupRules.clientOf(sender, once.id()), once.id().sequence(), outcome);
     }
     return outcome;
   }

@@ -1,6 +1,6 @@
 package io.raftkv.domain.state;
 
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
@@ -40,12 +40,11 @@ public interface StateSink {
       long lease);
 
   /**
-   * Adds an entry of the {@link AccessDirectory}. Users must be added before their API keys and
-   * tokens.
+   * Adds an entry of the {@link AuthState}. Users must be added before their API keys and tokens.
    *
    * @throws IllegalArgumentException if the entry contradicts the entries added before
    */
-  void add(DirectoryEntry entry);
+  void add(AuthEntry entry);
 
   /**
    * Adds the remembered requests of a client. Clients must be added in the order of their last
@@ -53,7 +52,7 @@ public interface StateSink {
    *
    * @throws IllegalArgumentException if the client was added before
    */
-  void add(ClientRequests client);
+  void add(ClientSession client);
 
   /**
    * Adds an entry about shards.

@@ -1,7 +1,7 @@
 package io.raftkv.domain.state;
 
-import io.raftkv.domain.access.AccessDirectory;
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.shard.ShardEntry;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 /** The whole state at one view, as a snapshot stores it. For one thread. */
 public interface StateSource {
   /** Returns the view of the state. */
-  View view();
+  AppliedState view();
 
   /**
    * Returns the revision of the latest {@link Command.Compact}, or {@link Command.Compact#NEVER}.
@@ -39,11 +39,11 @@ public interface StateSource {
   void scan(Predicate<KeyEntry> visitor);
 
   /**
-   * Returns the entries of the {@link AccessDirectory}, in the order in which a {@link StateSink}
-   * takes them.
+   * Returns the entries of the {@link AuthState}, in the order in which a {@link StateSink} takes
+   * them.
    */
-  List<DirectoryEntry> directory();
+  List<AuthEntry> directory();
 
   /** Returns the remembered requests, in the order of the clients' last requests. */
-  List<ClientRequests> clients();
+  List<ClientSession> clients();
 }

@@ -2,7 +2,7 @@ package io.raftkv.domain.state;
 
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.Arrival;
+import io.raftkv.domain.shard.TransferredKey;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import org.jspecify.annotations.Nullable;
@@ -164,7 +164,7 @@ public sealed class VersionedValue {
   long bytesReplacedOf(@Nullable VersionedValue older) {
     return older == null || older.value == null || older.value == value
         ? 0
-        : Footprint.ofValue(older.value.size());
+        : MemoryEstimate.ofValue(older.value.size());
   }
 
   @Nullable VersionedValue previous() {
@@ -176,8 +176,8 @@ public sealed class VersionedValue {
   }
 
   /** Returns this version as it moves to another group. It must not be a tombstone. */
-  public Arrival.Content content() {
-    return new Arrival.Content(
+  public TransferredKey.Content content() {
+    return new TransferredKey.Content(
         value(), version(), createRevision(), modRevision(), deadlineMillis(), lease());
   }
 }

@@ -11,17 +11,17 @@ public final class Access {
   public static final User ADMIN = user(1, "admin", Role.ADMIN);
 
   /** The switch that demands credentials. */
-  public static final CredentialDemand DEMAND =
-      new CredentialDemand("x".repeat(CredentialDemand.SECRET_CHARS_MIN));
+  public static final AuthEnabled DEMAND =
+      new AuthEnabled("x".repeat(AuthEnabled.SECRET_CHARS_MIN));
 
   /** A watcher that does nothing. */
-  public static final DirectoryWatcher IGNORING =
-      new DirectoryWatcher() {
+  public static final AuthStateListener IGNORING =
+      new AuthStateListener() {
         @Override
-        public void added(DirectoryEntry entry) {}
+        public void added(AuthEntry entry) {}
 
         @Override
-        public void removed(DirectoryEntry entry) {}
+        public void removed(AuthEntry entry) {}
       };
 
   private Access() {}
@@ -69,7 +69,7 @@ public final class Access {
   }
 
   /** Returns the principal to which the directory resolves the actor. */
-  public static Principal principal(AccessDirectory directory, Actor actor) {
+  public static Principal principal(AuthState directory, Actor actor) {
     if (directory.resolve(actor, 2_000) instanceof Resolution.Known(Principal principal)) {
       return principal;
     }
@@ -77,8 +77,8 @@ public final class Access {
   }
 
   /** Returns a directory with these users. The first one must be an admin. */
-  public static AccessDirectory directory(User... users) {
-    AccessDirectory directory = new AccessDirectory(IGNORING);
+  public static AuthState directory(User... users) {
+    AuthState directory = new AuthState(IGNORING);
     List<User> all = List.of(users);
     directory.apply(new AccessChange.CreateFirstAdmin(all.getFirst(), null));
     all.stream().skip(1).forEach(user -> directory.apply(new AccessChange.AddUser(user)));

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class AccessPolicyTest {
   private final User writer = user(2, "writer", Role.WRITE, "app/");
   private final User other = user(3, "other", Role.READ);
-  private final AccessDirectory directory = directory(Access.ADMIN, writer, other);
+  private final AuthState directory = directory(Access.ADMIN, writer, other);
   private final Principal admin = principal(directory, byToken(Access.ADMIN));
   private final Principal scoped = principal(directory, byToken(writer));
 
@@ -152,8 +152,8 @@ final class AccessPolicyTest {
             new AccessChange.DeleteRole("app"),
             new AccessChange.GrantRole(other.id(), NamedRole.ROOT, 1),
             new AccessChange.RevokeRole(writer.id(), "app", 1),
-            new AccessChange.DemandCredentials(Access.DEMAND),
-            new AccessChange.EndDemand())) {
+            new AccessChange.EnableAuth(Access.DEMAND),
+            new AccessChange.DisableAuth())) {
       Decision decision = AccessPolicy.decide(caller, change, directory);
       if (role == Role.ADMIN) {
         assertEquals(Decision.ALLOWED, decision, change.toString());
@@ -181,6 +181,6 @@ final class AccessPolicyTest {
             admin, new AccessChange.CreateFirstAdmin(Access.ADMIN, null), directory));
     assertInstanceOf(
         Decision.Denied.class,
-        AccessPolicy.decide(admin, new AccessChange.NoteUse(List.of()), directory));
+        AccessPolicy.decide(admin, new AccessChange.RecordKeyUse(List.of()), directory));
   }
 }

@@ -19,14 +19,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Named roles of an {@link AccessDirectory}, and the switch that demands credentials. */
+/** Named roles of an {@link AuthState}, and the switch that demands credentials. */
 final class NamedRolesTest {
   private static final KeyRange APP = KeyRange.prefix(new byte[] {'a', '/'});
   private static final Permission WRITE_APP = new Permission(Permission.Type.WRITE, APP);
 
   private final User ann = user(2, "ann", Role.READ, "none/");
   private final User root = user(3, "root", Role.READ);
-  private final AccessDirectory directory = directory(ADMIN, ann, root);
+  private final AuthState directory = directory(ADMIN, ann, root);
 
   private void apply(AccessChange change) {
     assertNull(directory.apply(change), change::toString);
@@ -129,7 +129,7 @@ final class NamedRolesTest {
 
   @Test
   void onlyADirectoryWithRootCanDemandCredentials() {
-    AccessChange demand = new AccessChange.DemandCredentials(DEMAND);
+    AccessChange demand = new AccessChange.EnableAuth(DEMAND);
     refuse(AccessRefusal.ROOT_IS_NO_ADMIN, demand);
     apply(new AccessChange.SetDisabled(root.id(), true, 1));
     refuse(AccessRefusal.NO_ROOT_USER, demand);
@@ -138,19 +138,19 @@ final class NamedRolesTest {
     apply(new AccessChange.GrantRole(root.id(), NamedRole.ROOT, 1));
     apply(demand);
     assertEquals(true, directory.demandsCredentials());
-    apply(new AccessChange.DemandCredentials(new CredentialDemand("y".repeat(43))));
+    apply(new AccessChange.EnableAuth(new AuthEnabled("y".repeat(43))));
     assertEquals(DEMAND, directory.demand(), "the tokens of the first demand stay valid");
     refuse(AccessRefusal.ROOT_IS_NEEDED, new AccessChange.DeleteUser(root.id()));
     refuse(AccessRefusal.ROOT_IS_NEEDED, new AccessChange.DeleteRole(NamedRole.ROOT));
     refuse(AccessRefusal.ROOT_IS_NEEDED, new AccessChange.RevokeRole(root.id(), NamedRole.ROOT, 1));
-    apply(new AccessChange.EndDemand());
+    apply(new AccessChange.DisableAuth());
     apply(new AccessChange.DeleteUser(root.id()));
   }
 
   /** Users can exist before anybody needs credentials, so the first admin can come later. */
   @Test
   void theFirstAdminReplacesANamesakeWithoutItsRights() {
-    AccessDirectory open = new AccessDirectory(Access.IGNORING);
+    AuthState open = new AuthState(Access.IGNORING);
     User namesake = user(5, "admin", Role.READ);
     assertNull(open.apply(new AccessChange.AddUser(namesake)));
     assertNull(open.apply(new AccessChange.CreateFirstAdmin(ADMIN, null)));

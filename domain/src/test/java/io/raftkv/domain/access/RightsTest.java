@@ -60,7 +60,7 @@ final class RightsTest {
     User user = Access.user(2, "ann", Role.READ);
     int allowed = 0;
     for (int i = 0; i < 1_000; i++) {
-      AccessDirectory directory = Access.directory(Access.ADMIN, user);
+      AuthState directory = Access.directory(Access.ADMIN, user);
       Scope scope = scope();
       Role role = scope.isAll() ? Role.ofLevel(random.nextInt(1, 4)) : Role.WRITE;
       directory.apply(new AccessChange.SetScope(user.id(), scope, 1));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import io.raftkv.domain.access.Access;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.ApiKey;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.User;
@@ -61,7 +61,7 @@ final class CommandBatchTest {
    * much.
    */
   private static List<Command> commandsOfAClockAheadBy(long by) {
-    Authority authority = new Authority(Access.byToken(Access.ADMIN), 1);
+    AuthContext authority = new AuthContext(Access.byToken(Access.ADMIN), 1);
     long at = NOW + by;
     User user = Access.user(2, "user", Role.READ).withTimes(at, at);
     ApiKey key = Access.apiKey(3, user, Role.READ).withTimes(at, at + 90 * DAY, at);
@@ -75,7 +75,8 @@ final class CommandBatchTest {
         new Command.SetDeadline(A, at + 1),
         new Command.Batch(List.of(forAMinute, delete)),
         new Command.Txn(List.of(), List.of(forAMinute), List.of(delete, forAMinute)),
-        new Command.SentBy(authority, new Command.Once(new RequestId("c", 1), forAMinute)),
+        new Command.Authenticated(
+            authority, new Command.Idempotent(new RequestId("c", 1), forAMinute)),
         new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(user, key)),
         new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(user, null)),
         new Command.ChangeAccess(new AccessChange.ResetAdmin(user)),
@@ -88,9 +89,9 @@ final class CommandBatchTest {
         new Command.ChangeAccess(new AccessChange.AddKey(key)),
         new Command.ChangeAccess(new AccessChange.DeleteKey(key.id())),
         new Command.ChangeAccess(
-            new AccessChange.NoteUse(List.of(new AccessChange.Use(key.id(), at)))),
-        new Command.Expire(List.of(new Command.Lapsed(A, 7))),
-        new Command.NameStore(8));
+            new AccessChange.RecordKeyUse(List.of(new AccessChange.Use(key.id(), at)))),
+        new Command.Expire(List.of(new Command.ExpiredKey(A, 7))),
+        new Command.SetStoreId(8));
   }
 
   @ParameterizedTest

@@ -9,7 +9,7 @@ import io.raftkv.domain.access.Access;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.Actor;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
@@ -59,7 +59,7 @@ final class AuthorityTest {
   }
 
   private static Command by(Actor actor, long directoryRevision, Command command) {
-    return new Command.SentBy(new Authority(actor, directoryRevision), command);
+    return new Command.Authenticated(new AuthContext(actor, directoryRevision), command);
   }
 
   private Command now(Actor actor, Command command) {
@@ -120,12 +120,13 @@ final class AuthorityTest {
   @Test
   void separatesTheRequestIdsOfUsers() {
     RequestId id = new RequestId("client", 1);
-    Outcome first = apply(now(BY_WRITER, new Command.Once(id, put("app/a"))));
-    assertEquals(first, apply(now(BY_WRITER, new Command.Once(id, put("app/a")))));
-    Outcome others = apply(now(Access.byToken(OTHER), new Command.Once(id, put("app/a"))));
+    Outcome first = apply(now(BY_WRITER, new Command.Idempotent(id, put("app/a"))));
+    assertEquals(first, apply(now(BY_WRITER, new Command.Idempotent(id, put("app/a")))));
+    Outcome others = apply(now(Access.byToken(OTHER), new Command.Idempotent(id, put("app/a"))));
     assertNotEquals(first, others);
-    assertEquals(others, apply(now(Access.byToken(OTHER), new Command.Once(id, put("app/a")))));
-    Outcome withoutUser = apply(new Command.Once(id, put("app/a")));
+    assertEquals(
+        others, apply(now(Access.byToken(OTHER), new Command.Idempotent(id, put("app/a")))));
+    Outcome withoutUser = apply(new Command.Idempotent(id, put("app/a")));
     assertNotEquals(others, withoutUser);
   }
 
@@ -136,10 +137,10 @@ final class AuthorityTest {
     apply(new Command.ChangeAccess(new AccessChange.SetDisabled(WRITER.id(), true, 9)));
     assertEquals(
         new Outcome.Denied(Denial.USER_DISABLED),
-        apply(by(BY_WRITER, before, new Command.Once(id, put("app/a")))));
+        apply(by(BY_WRITER, before, new Command.Idempotent(id, put("app/a")))));
     apply(new Command.ChangeAccess(new AccessChange.SetDisabled(WRITER.id(), false, 9)));
     assertInstanceOf(
-        Outcome.Written.class, apply(now(BY_WRITER, new Command.Once(id, put("app/a")))));
+        Outcome.Written.class, apply(now(BY_WRITER, new Command.Idempotent(id, put("app/a")))));
   }
 
   @Test
@@ -163,23 +164,23 @@ final class AuthorityTest {
     assertInstanceOf(Outcome.Written.class, apply(put("a")));
     User root = Access.user(4, "root", Role.ADMIN);
     apply(new Command.ChangeAccess(new AccessChange.AddUser(root)));
-    apply(new Command.ChangeAccess(new AccessChange.DemandCredentials(Access.DEMAND)));
+    apply(new Command.ChangeAccess(new AccessChange.EnableAuth(Access.DEMAND)));
     Outcome denied = new Outcome.Denied(Denial.NO_CREDENTIAL);
     for (Command command :
         List.of(
             put("a"),
-            new Command.Once(new RequestId("client", 1), put("a")),
+            new Command.Idempotent(new RequestId("client", 1), put("a")),
             new Command.GrantLease(7, 1_000),
             new Command.Compact(1),
-            new Command.ChangeAccess(new AccessChange.EndDemand()))) {
+            new Command.ChangeAccess(new AccessChange.DisableAuth()))) {
       assertEquals(denied, apply(command));
     }
     assertInstanceOf(Outcome.Expired.class, apply(new Command.Expire(List.of())));
     assertInstanceOf(
         Outcome.AccessChanged.class,
-        apply(new Command.ChangeAccess(new AccessChange.NoteUse(List.of()))));
+        apply(new Command.ChangeAccess(new AccessChange.RecordKeyUse(List.of()))));
     assertInstanceOf(Outcome.Written.class, apply(now(BY_WRITER, put("app/a"))));
-    apply(now(Access.byToken(root), new Command.ChangeAccess(new AccessChange.EndDemand())));
+    apply(now(Access.byToken(root), new Command.ChangeAccess(new AccessChange.DisableAuth())));
     assertInstanceOf(Outcome.Written.class, apply(put("a")));
   }
 

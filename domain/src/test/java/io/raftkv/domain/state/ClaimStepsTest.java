@@ -5,18 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.Claim;
-import io.raftkv.domain.shard.Edit;
-import io.raftkv.domain.shard.Move;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.Mutation;
+import io.raftkv.domain.shard.RangeTransfer;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.TxnIntent;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -29,21 +29,21 @@ final class ClaimStepsTest {
   private static final UUID ID = new UUID(1, 2);
   private static final Key KEY = Key.of("k");
   private static final KeyRanges KEYS = KeyRanges.of(List.of(KeyRange.of(KEY)));
-  private static final List<Edit> EDITS = List.of(new Edit.Put(KEY, Value.of("new"), 0, 0));
-  private static final ClaimStep TAKE = new ClaimStep.Take(ID, 1, KEYS);
-  private static final ClaimStep OTHER = new ClaimStep.Take(new UUID(3, 4), 1, KEYS);
-  private static final ClaimStep COMMIT =
-      new ClaimStep.Commit(ID, EDITS, List.of(new Claim.Share(2, EDITS)), null);
-  private static final ClaimStep ABORT = new ClaimStep.Settle(ID, List.of());
-  private static final Outcome WAITS = new Outcome.Elsewhere();
-  private static final Outcome REFUSED = new Outcome.ShardStepRefused();
+  private static final List<Mutation> EDITS = List.of(new Mutation.Put(KEY, Value.of("new"), 0, 0));
+  private static final TwoPhaseCommand TAKE = new TwoPhaseCommand.Prepare(ID, 1, KEYS);
+  private static final TwoPhaseCommand OTHER = new TwoPhaseCommand.Prepare(new UUID(3, 4), 1, KEYS);
+  private static final TwoPhaseCommand COMMIT =
+      new TwoPhaseCommand.Commit(ID, EDITS, List.of(new TxnIntent.ShardWrites(2, EDITS)), null);
+  private static final TwoPhaseCommand ABORT = new TwoPhaseCommand.Resolve(ID, List.of());
+  private static final Outcome WAITS = new Outcome.WrongShard();
+  private static final Outcome REFUSED = new Outcome.ShardCommandRejected();
 
   private final LoggedState group = new LoggedState();
 
   @BeforeEach
   void claimAKeyWithADeadlineAndALease() {
     assertEquals(WAITS, group.apply(TAKE), "a new group has no keys");
-    group.apply(new ShardStep.Hold(1, new Move(1, false), KeyRange.ALL, 0));
+    group.apply(new ShardCommand.Acquire(1, new RangeTransfer(1, false), KeyRange.ALL, 0));
     group.apply(new Command.GrantLease(7, 1_000));
     group.apply(new Command.Put(KEY, Value.of("old"), 5, Precondition.NONE, 7));
     done(group.apply(TAKE));
@@ -54,8 +54,8 @@ final class ClaimStepsTest {
     group.checkImage();
   }
 
-  private static Outcome.ShardStepDone done(Outcome outcome) {
-    return assertInstanceOf(Outcome.ShardStepDone.class, outcome);
+  private static Outcome.ShardCommandApplied done(Outcome outcome) {
+    return assertInstanceOf(Outcome.ShardCommandApplied.class, outcome);
   }
 
   private VersionedValue now() {
@@ -69,7 +69,7 @@ final class ClaimStepsTest {
         WAITS, group.apply(new Command.DeleteRange(List.of(KeyRange.ALL), 9, 99, false, 0)));
     assertEquals(WAITS, group.apply(new Command.RevokeLease(7)));
     assertEquals(WAITS, group.apply(OTHER));
-    group.apply(new Command.Expire(List.of(new Command.Lapsed(KEY, now().modRevision()))));
+    group.apply(new Command.Expire(List.of(new Command.ExpiredKey(KEY, now().modRevision()))));
     Command end =
         new Command.EndLeases(1, List.of(new Command.OverdueLease(7, group.lease().grantIndex())));
     group.apply(end);
@@ -99,25 +99,27 @@ final class ClaimStepsTest {
 
   @Test
   void editsThatArriveTwiceAreMadeOnce() {
-    done(group.apply(new ClaimStep.Settle(ID, EDITS)));
-    done(group.apply(new ClaimStep.Settle(ID, EDITS)));
+    done(group.apply(new TwoPhaseCommand.Resolve(ID, EDITS)));
+    done(group.apply(new TwoPhaseCommand.Resolve(ID, EDITS)));
     assertEquals(2, now().version());
   }
 
   @Test
   void aKeyWhoseLeaseEndedAfterTheDecisionIsGone() {
-    done(group.apply(new ClaimStep.Settle(ID, List.of(new Edit.Put(KEY, Value.EMPTY, 0, 8)))));
+    done(
+        group.apply(
+            new TwoPhaseCommand.Resolve(ID, List.of(new Mutation.Put(KEY, Value.EMPTY, 0, 8)))));
     assertTrue(now().isTombstone());
   }
 
   @Test
   void keysMoveOnlyOnceTheirTransactionsAreOver() {
-    ShardStep release = new ShardStep.Release(2, new Move(1, true), KeyRange.ALL);
+    ShardCommand release = new ShardCommand.Release(2, new RangeTransfer(1, true), KeyRange.ALL);
     assertTrue(done(group.apply(release)).hasMore());
     done(group.apply(COMMIT));
     assertEquals(WAITS, group.apply(OTHER), "new claims must not starve the move");
     assertTrue(done(group.apply(release)).hasMore(), "other groups still need the decision");
-    done(group.apply(new ClaimStep.Forget(ID)));
+    done(group.apply(new TwoPhaseCommand.Forget(ID)));
     assertFalse(done(group.apply(release)).hasMore());
     assertFalse(group.machine.territory().holds(KEY));
   }

@@ -68,9 +68,9 @@ final class CompactTest {
   void revisionsLeapAboveThoseOfAnotherStoreOnce() {
     write(2);
     long other = 1L << 40;
-    long revision = RestoredRevisions.after(other, index);
-    assertEquals(new Outcome.Compacted(revision), apply(new Command.LeapAhead(other)));
-    assertEquals(new Outcome.Compacted(revision), apply(new Command.LeapAhead(other)));
+    long revision = RevisionBump.after(other, index);
+    assertEquals(new Outcome.Compacted(revision), apply(new Command.BumpRevision(other)));
+    assertEquals(new Outcome.Compacted(revision), apply(new Command.BumpRevision(other)));
     write(1);
     assertEquals(revision + 1, machine.view().revision());
     assertNull(machine.history().at(2), "watches from before the leap end");

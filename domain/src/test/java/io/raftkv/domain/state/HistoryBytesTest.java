@@ -90,9 +90,12 @@ final class HistoryBytesTest {
   @Test
   void valuesOfMovedKeysAreCounted() {
     StateHash hash = new StateHash();
-    KeyWriter keys =
-        new KeyWriter(
-            () -> new Retention(100_000, LIMIT), hash, new Territory(hash), ChangeListener.NONE);
+    KeyApplier keys =
+        new KeyApplier(
+            () -> new Retention(100_000, LIMIT),
+            hash,
+            new ShardOwnership(hash),
+            ChangeListener.NONE);
     for (int i = 1; i <= 50; i++) {
       var _ = keys.put(put(Key.of("k" + i), LARGE));
       keys.endCommand(new LogEntry(i, new CommandBatch(0, List.of(put(ONE, 0)))), 0);

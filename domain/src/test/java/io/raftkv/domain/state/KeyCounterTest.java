@@ -76,7 +76,7 @@ final class KeyCounterTest {
     for (int i = 0; i < 100; i++) {
       loader.add(key(i), Value.EMPTY, 1, i + 1, i + 1, Command.NO_DEADLINE, Command.NO_LEASE);
     }
-    machine.install(loader, new View(0, 7, 100, 100, 0, loader.hash()));
+    machine.install(loader, new AppliedState(0, 7, 100, 100, 0, loader.hash()));
     assertEquals(30, machine.counter().count(new KeyRange(key(70), true, null, true), 100));
   }
 }

@@ -7,9 +7,9 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.Arrival;
-import io.raftkv.domain.shard.Move;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.RangeTransfer;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.TransferredKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 final class LeaseEndDuringMoveTest {
   private static final Key KEY = Key.of("m");
   private static final KeyRange MOVED = KeyRange.of(KEY);
-  private static final Move MOVE = new Move(1, false);
-  private static final Arrival.LeaseCopy LEASE = new Arrival.LeaseCopy(7, 60_000);
+  private static final RangeTransfer MOVE = new RangeTransfer(1, false);
+  private static final TransferredKey.LeaseCopy LEASE = new TransferredKey.LeaseCopy(7, 60_000);
   private static final int STEPS = 6;
 
   /** The two groups of one move, whose first attempt fails after the release. */
@@ -30,10 +30,10 @@ final class LeaseEndDuringMoveTest {
     final LoggedState to = new LoggedState();
 
     Groups() {
-      to.apply(new ShardStep.Discard(1, MOVED, 10));
+      to.apply(new ShardCommand.Discard(1, MOVED, 10));
       for (LoggedState group : List.of(from, to)) {
-        group.apply(new ShardStep.KeepLapsed());
-        group.apply(new ShardStep.CopyLease(LEASE));
+        group.apply(new ShardCommand.KeepExpired());
+        group.apply(new ShardCommand.CopyLease(LEASE));
       }
       from.apply(new Command.Put(KEY, Value.of("up"), 0, Precondition.NONE, LEASE.id()));
     }
@@ -42,7 +42,7 @@ final class LeaseEndDuringMoveTest {
       long attempt = isRepeated && number >= 3 ? 2 : 1;
       switch (number) {
         case 0 -> copy(attempt);
-        case 1 -> from.apply(new ShardStep.Release(attempt, MOVE, MOVED));
+        case 1 -> from.apply(new ShardCommand.Release(attempt, MOVE, MOVED));
         case 2 -> {
           if (from.content(MOVED).isEmpty()) { // the last change before the release follows
             copy(attempt);
@@ -50,12 +50,12 @@ final class LeaseEndDuringMoveTest {
         }
         case 3, 4 -> {
           if (isRepeated && number == 3) {
-            to.apply(new ShardStep.Discard(attempt, MOVED, 10));
+            to.apply(new ShardCommand.Discard(attempt, MOVED, 10));
           } else if (isRepeated) {
             copy(attempt);
           }
         }
-        default -> to.apply(new ShardStep.Hold(attempt, MOVE, MOVED, revision(from)));
+        default -> to.apply(new ShardCommand.Acquire(attempt, MOVE, MOVED, revision(from)));
       }
       from.checkImage();
       to.checkImage();
@@ -63,10 +63,10 @@ final class LeaseEndDuringMoveTest {
 
     private void copy(long attempt) {
       VersionedValue now = Objects.requireNonNull(from.machine.keySpace().newest(KEY));
-      Arrival.Content content =
+      TransferredKey.Content content =
           now.isTombstone()
               ? null
-              : new Arrival.Content(
+              : new TransferredKey.Content(
                   now.value(),
                   now.version(),
                   now.createRevision(),
@@ -74,8 +74,8 @@ final class LeaseEndDuringMoveTest {
                   now.deadlineMillis(),
                   now.lease());
       to.apply(
-          new ShardStep.Adopt(
-              attempt, List.of(), List.of(new Arrival(KEY, content)), revision(from)));
+          new ShardCommand.Ingest(
+              attempt, List.of(), List.of(new TransferredKey(KEY, content)), revision(from)));
     }
 
     List<KeyChange> removals() {
@@ -110,10 +110,10 @@ final class LeaseEndDuringMoveTest {
     Groups groups = new Groups();
     for (int step = 0; step <= STEPS; step++) {
       if (step == atSource) {
-        groups.from.apply(new ShardStep.EndCopies(List.of(LEASE)));
+        groups.from.apply(new ShardCommand.EndCopies(List.of(LEASE)));
       }
       if (step == atTarget) {
-        groups.to.apply(new ShardStep.EndCopies(List.of(LEASE)));
+        groups.to.apply(new ShardCommand.EndCopies(List.of(LEASE)));
       }
       if (step < STEPS) {
         groups.step(step, isRepeated);

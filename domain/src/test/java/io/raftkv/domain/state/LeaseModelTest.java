@@ -137,7 +137,7 @@ final class LeaseModelTest {
   /** Returns the hash and the size of the state, computed anew. */
   private List<Object> recounted() {
     StateHash hash = new StateHash();
-    long[] bytes = {(long) Footprint.LEASE_BYTES * leases.size()};
+    long[] bytes = {(long) MemoryEstimate.LEASE_BYTES * leases.size()};
     machine.leases().all().forEach(hash::add);
     machine
         .keySpace()
@@ -147,7 +147,7 @@ final class LeaseModelTest {
             false,
             entry -> {
               hash.add(entry.key(), entry.versioned());
-              bytes[0] += Footprint.of(entry.key(), entry.versioned());
+              bytes[0] += MemoryEstimate.of(entry.key(), entry.versioned());
               return true;
             });
     return List.of(hash.current(), bytes[0]);

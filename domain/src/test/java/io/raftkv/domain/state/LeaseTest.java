@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkv.domain.access.Access;
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.User;
@@ -102,7 +102,7 @@ final class LeaseTest {
     assertEquals(List.of(new Lease(7, 5_000, 1)), machine.leases().all());
     assertEquals(0, machine.view().revision());
     assertNotEquals(empty, machine.view().hash());
-    assertEquals(Footprint.LEASE_BYTES, machine.bytes());
+    assertEquals(MemoryEstimate.LEASE_BYTES, machine.bytes());
     assertEquals(new Outcome.LeasesEnded(0, 1, 0), apply(new Command.RevokeLease(7)));
     assertEquals(empty, machine.view().hash());
     assertEquals(0, machine.bytes());
@@ -169,7 +169,7 @@ final class LeaseTest {
   /** A refused request did nothing. So its retry is applied if the lease exists by then. */
   @Test
   void aRetryAfterAnUnknownLeaseIsApplied() {
-    Command once = new Command.Once(new RequestId("me", 1), put("a", 7));
+    Command once = new Command.Idempotent(new RequestId("me", 1), put("a", 7));
     assertEquals(NOT_FOUND, apply(once));
     apply(new Command.GrantLease(7, 5_000));
     assertEquals(new Outcome.Written(1, 1), apply(once));
@@ -264,6 +264,7 @@ final class LeaseTest {
   }
 
   private static Command by(User user, long directoryRevision, Command command) {
-    return new Command.SentBy(new Authority(Access.byToken(user), directoryRevision), command);
+    return new Command.Authenticated(
+        new AuthContext(Access.byToken(user), directoryRevision), command);
   }
 }

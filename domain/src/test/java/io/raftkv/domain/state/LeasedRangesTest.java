@@ -3,8 +3,6 @@ package io.raftkv.domain.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.raftkv.domain.command.Branches;
-import io.raftkv.domain.command.Branches.Write;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Comparison;
@@ -12,6 +10,8 @@ import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -46,8 +46,8 @@ final class LeasedRangesTest {
     return new Command.Put(key, Value.of("v"), Command.NO_DEADLINE, Precondition.NONE, lease);
   }
 
-  private static Command ordered(List<Branches.Condition> conditions, Branches.Step... then) {
-    return new Command.OrderedTxn(new Branches(conditions, List.of(then), List.of()), 9);
+  private static Command ordered(List<TxnTree.Condition> conditions, TxnTree.Step... then) {
+    return new Command.OrderedTxn(new TxnTree(conditions, List.of(then), List.of()), 9);
   }
 
   private void assertNothingAttached() {
@@ -73,7 +73,7 @@ final class LeasedRangesTest {
   void transactionDoesNothingIfALeaseIsMissing() {
     Command command =
         ordered(List.of(), new Write.Delete(KeyRange.of(B)), new Write.Put(put(A, 8)));
-    Command once = new Command.Once(new RequestId("c", 1), command);
+    Command once = new Command.Idempotent(new RequestId("c", 1), command);
     assertEquals(new Outcome.LeaseNotFound(), apply(once));
     assertEquals(2, machine.view().revision());
     var _ = apply(new Command.GrantLease(8, 1_000));
@@ -92,8 +92,8 @@ final class LeasedRangesTest {
     Command command =
         ordered(
             List.of(
-                new Branches.Condition(KeyRange.ALL, Comparison.Relation.EQUAL, seven),
-                new Branches.Condition(
+                new TxnTree.Condition(KeyRange.ALL, Comparison.Relation.EQUAL, seven),
+                new TxnTree.Condition(
                     KeyRange.of(Key.of("absent")), Comparison.Relation.EQUAL, none)));
     assertEquals(new Outcome.OrderedTxnApplied(2, List.of(true), List.of()), apply(command));
     var _ = apply(put(A, Command.NO_LEASE));

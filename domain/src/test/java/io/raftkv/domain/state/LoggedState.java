@@ -3,13 +3,13 @@ package io.raftkv.domain.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -25,12 +25,12 @@ final class LoggedState {
         .getFirst();
   }
 
-  Outcome apply(ShardStep step) {
-    return apply(new Command.ForShards(step));
+  Outcome apply(ShardCommand step) {
+    return apply(new Command.ShardOp(step));
   }
 
-  Outcome apply(ClaimStep step) {
-    return apply(new Command.ForClaims(step));
+  Outcome apply(TwoPhaseCommand step) {
+    return apply(new Command.TwoPhaseOp(step));
   }
 
   List<KeyChange> changes(long revision) {

@@ -87,7 +87,7 @@ final class RestoredStateTest {
         TAKEN,
         new Command.ChangeAccess(new AccessChange.CreateFirstAdmin(Access.ADMIN, null)));
     apply(old, TAKEN, put("one"));
-    apply(old, TAKEN, new Command.NameStore(7));
+    apply(old, TAKEN, new Command.SetStoreId(7));
   }
 
   @Test
@@ -240,6 +240,7 @@ final class RestoredStateTest {
   void aRestoredStateHasNoIdentity() {
     assertEquals(Command.NO_STORE_ID, copy(old, true).view().storeId());
     assertThrows(
-        IllegalArgumentException.class, () -> new View(0, 1, 1, 1, 1, old.view().hash(), 7, true));
+        IllegalArgumentException.class,
+        () -> new AppliedState(0, 1, 1, 1, 1, old.view().hash(), 7, true));
   }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
@@ -19,10 +19,10 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.Arrival;
-import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.TransferredKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +36,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Keys move from one group to another, step by step, and nothing of them is lost. */
 final class ShardStepsTest {
   private static final KeyRange MOVED = KeyRange.prefix("m".getBytes(StandardCharsets.UTF_8));
-  private static final Move OUT = new Move(1, false);
-  private static final Outcome REFUSED = new Outcome.ShardStepRefused();
+  private static final RangeTransfer OUT = new RangeTransfer(1, false);
+  private static final Outcome REFUSED = new Outcome.ShardCommandRejected();
 
   private final LoggedState from = new LoggedState();
   private final LoggedState to = new LoggedState();
@@ -46,12 +46,12 @@ final class ShardStepsTest {
     return new Command.Put(Key.of(key), Value.of(value), 0, Precondition.NONE, lease);
   }
 
-  private static Arrival arrival(Key key, VersionedValue v) {
-    return new Arrival(
+  private static TransferredKey arrival(Key key, VersionedValue v) {
+    return new TransferredKey(
         key,
         v.isTombstone()
             ? null
-            : new Arrival.Content(
+            : new TransferredKey.Content(
                 v.value(),
                 v.version(),
                 v.createRevision(),
@@ -80,36 +80,37 @@ final class ShardStepsTest {
       from.apply(random(random));
     }
     long copied = from.machine.view().revision();
-    List<Arrival> all = new ArrayList<>();
+    List<TransferredKey> all = new ArrayList<>();
     from.machine
         .keySpace()
         .scan(MOVED, copied, false, e -> all.add(arrival(e.key(), e.versioned())));
-    List<Arrival.LeaseCopy> leases = List.of(new Arrival.LeaseCopy(7, 60_000));
-    to.apply(new ShardStep.Adopt(1, leases, all, copied));
+    List<TransferredKey.LeaseCopy> leases = List.of(new TransferredKey.LeaseCopy(7, 60_000));
+    to.apply(new ShardCommand.Ingest(1, leases, all, copied));
     to.checkImage();
     for (int i = 0; i < 50; i++) {
       from.apply(random(random));
     }
-    Outcome.ShardStepDone released =
+    Outcome.ShardCommandApplied released =
         assertInstanceOf(
-            Outcome.ShardStepDone.class, from.apply(new ShardStep.Release(1, OUT, MOVED)));
+            Outcome.ShardCommandApplied.class, from.apply(new ShardCommand.Release(1, OUT, MOVED)));
     for (long revision = copied + 1; revision < released.number(); revision++) {
       for (KeyChange change : from.changes(revision)) {
         if (MOVED.contains(change.key())) {
-          Arrival later = arrival(change.key(), change.now());
-          to.apply(new ShardStep.Adopt(1, leases, List.of(later), revision));
+          TransferredKey later = arrival(change.key(), change.now());
+          to.apply(new ShardCommand.Ingest(1, leases, List.of(later), revision));
         }
       }
     }
-    to.apply(new ShardStep.Hold(1, OUT, MOVED, released.number()));
+    to.apply(new ShardCommand.Acquire(1, OUT, MOVED, released.number()));
     assertEquals(from.content(MOVED), to.content(KeyRange.ALL));
     assertEquals(released.number(), to.machine.view().revision());
     List<String> kept = from.content(new KeyRange(null, true, Key.of("m"), false));
     assertTrue(
         assertInstanceOf(
-                Outcome.ShardStepDone.class, from.apply(new ShardStep.Discard(2, MOVED, 1)))
+                Outcome.ShardCommandApplied.class,
+                from.apply(new ShardCommand.Discard(2, MOVED, 1)))
             .hasMore());
-    from.apply(new ShardStep.Discard(2, MOVED, 100));
+    from.apply(new ShardCommand.Discard(2, MOVED, 100));
     assertEquals(List.of(), from.content(MOVED));
     assertEquals(kept, from.content(new KeyRange(null, true, Key.of("m"), false)));
     from.checkImage();
@@ -122,17 +123,17 @@ final class ShardStepsTest {
   void eachGroupServesItsOwnKeys() {
     from.apply(put("a", "1", 0));
     from.apply(put("m", "1", 0));
-    from.apply(new ShardStep.Release(1, OUT, MOVED));
-    Outcome elsewhere = new Outcome.Elsewhere();
+    from.apply(new ShardCommand.Release(1, OUT, MOVED));
+    Outcome elsewhere = new Outcome.WrongShard();
     assertEquals(elsewhere, from.apply(put("m", "2", 0)));
     assertEquals(
         elsewhere, from.apply(new Command.Batch(List.of(put("a", "2", 0), put("m", "2", 0)))));
     assertEquals(
         elsewhere, from.apply(new Command.DeleteRange(List.of(KeyRange.ALL), 10, 10, false, 0)));
     assertInstanceOf(Outcome.Written.class, from.apply(put("a", "2", 0)));
-    to.apply(new ShardStep.Adopt(1, List.of(), List.of(), 2));
+    to.apply(new ShardCommand.Ingest(1, List.of(), List.of(), 2));
     assertEquals(elsewhere, to.apply(put("m", "2", 0)));
-    to.apply(new ShardStep.Hold(1, OUT, MOVED, 2));
+    to.apply(new ShardCommand.Acquire(1, OUT, MOVED, 2));
     assertInstanceOf(Outcome.Written.class, to.apply(put("m", "2", 0)));
     assertEquals(elsewhere, to.apply(put("a", "2", 0)));
   }
@@ -140,54 +141,57 @@ final class ShardStepsTest {
   /** A client may retry a write that was applied before the keys moved. */
   @Test
   void theSourceStillKnowsWhatItApplied() {
-    Command.Once once = new Command.Once(new RequestId("c", 1), put("m", "1", 0));
+    Command.Idempotent once = new Command.Idempotent(new RequestId("c", 1), put("m", "1", 0));
     Outcome written = from.apply(once);
-    from.apply(new ShardStep.Release(1, OUT, MOVED));
+    from.apply(new ShardCommand.Release(1, OUT, MOVED));
     assertEquals(written, from.apply(once));
     assertEquals(written, from.machine.recall("c", 1));
-    Command.Once later = new Command.Once(new RequestId("c", 2), put("m", "2", 0));
-    assertEquals(new Outcome.Elsewhere(), from.apply(later));
-    assertEquals(new Outcome.Elsewhere(), from.apply(later), "it is not remembered");
+    Command.Idempotent later = new Command.Idempotent(new RequestId("c", 2), put("m", "2", 0));
+    assertEquals(new Outcome.WrongShard(), from.apply(later));
+    assertEquals(new Outcome.WrongShard(), from.apply(later), "it is not remembered");
     assertNull(from.machine.recall("c", 2));
   }
 
   @Test
   void stepsOfAnEarlierAttemptDoNothing() {
-    to.apply(new ShardStep.Discard(2, MOVED, 10));
-    List<Arrival> late =
-        List.of(new Arrival(Key.of("m"), new Arrival.Content(Value.EMPTY, 1, 1, 1, 0, 0)));
-    assertEquals(REFUSED, to.apply(new ShardStep.Adopt(1, List.of(), late, 5)));
-    assertEquals(REFUSED, to.apply(new ShardStep.Hold(1, OUT, MOVED, 5)));
-    to.apply(new ShardStep.Adopt(2, List.of(), late, 5));
-    to.apply(new ShardStep.Hold(2, OUT, MOVED, 5));
-    assertEquals(REFUSED, to.apply(new ShardStep.Adopt(2, List.of(), late, 5)), "it serves them");
-    assertEquals(REFUSED, to.apply(new ShardStep.Discard(2, MOVED, 10)));
+    to.apply(new ShardCommand.Discard(2, MOVED, 10));
+    List<TransferredKey> late =
+        List.of(
+            new TransferredKey(
+                Key.of("m"), new TransferredKey.Content(Value.EMPTY, 1, 1, 1, 0, 0)));
+    assertEquals(REFUSED, to.apply(new ShardCommand.Ingest(1, List.of(), late, 5)));
+    assertEquals(REFUSED, to.apply(new ShardCommand.Acquire(1, OUT, MOVED, 5)));
+    to.apply(new ShardCommand.Ingest(2, List.of(), late, 5));
+    to.apply(new ShardCommand.Acquire(2, OUT, MOVED, 5));
+    assertEquals(
+        REFUSED, to.apply(new ShardCommand.Ingest(2, List.of(), late, 5)), "it serves them");
+    assertEquals(REFUSED, to.apply(new ShardCommand.Discard(2, MOVED, 10)));
     assertEquals(1, to.content(KeyRange.ALL).size());
   }
 
   /** A step can be repeated, or reach the group late, by way of a node that moved keys before. */
   @Test
   void lateStepsDoNotTakeKeysFromTheirGroup() {
-    ShardStep.Release release = new ShardStep.Release(1, OUT, MOVED);
+    ShardCommand.Release release = new ShardCommand.Release(1, OUT, MOVED);
     from.apply(release);
     long revision = from.machine.view().revision();
     from.apply(release);
     assertEquals(revision, from.machine.view().revision());
-    Move back = new Move(1, true);
-    from.apply(new ShardStep.Adopt(2, List.of(), List.of(), 5));
-    from.apply(new ShardStep.Hold(2, back, MOVED, 5));
+    RangeTransfer back = new RangeTransfer(1, true);
+    from.apply(new ShardCommand.Ingest(2, List.of(), List.of(), 5));
+    from.apply(new ShardCommand.Acquire(2, back, MOVED, 5));
     assertEquals(REFUSED, from.apply(release));
     assertTrue(from.machine.territory().held().isAll());
-    from.apply(new ShardStep.Release(3, new Move(2, false), MOVED));
-    assertEquals(REFUSED, from.apply(new ShardStep.Hold(2, back, MOVED, 5)));
-    assertEquals(REFUSED, from.apply(new ShardStep.Discard(2, MOVED, 5)));
+    from.apply(new ShardCommand.Release(3, new RangeTransfer(2, false), MOVED));
+    assertEquals(REFUSED, from.apply(new ShardCommand.Acquire(2, back, MOVED, 5)));
+    assertEquals(REFUSED, from.apply(new ShardCommand.Discard(2, MOVED, 5)));
   }
 
   /** The group of a shard begins without keys, but the first group has them all. */
   @Test
   void aStepDoesNotTakeAllKeysFromTheFirstGroup() {
-    from.apply(new ShardStep.Add(MOVED, Map.of()));
-    assertEquals(REFUSED, from.apply(new ShardStep.Discard(1, MOVED, 10)));
+    from.apply(new ShardCommand.Add(MOVED, Map.of()));
+    assertEquals(REFUSED, from.apply(new ShardCommand.Discard(1, MOVED, 10)));
     assertInstanceOf(Outcome.Written.class, from.apply(put("a", "1", 0)));
     assertInstanceOf(Outcome.Written.class, from.apply(put("m", "1", 0)));
   }
@@ -198,7 +202,7 @@ final class ShardStepsTest {
     from.apply(new Command.GrantLease(7, 60_000));
     from.apply(put("m", "1", 7));
     from.apply(put("a", "1", 7));
-    from.apply(new ShardStep.Release(1, OUT, MOVED));
+    from.apply(new ShardCommand.Release(1, OUT, MOVED));
     long revision = from.machine.view().revision();
     assertEquals(
         new Outcome.LeasesEnded(revision + 1, 1, 1), from.apply(new Command.RevokeLease(7)));
@@ -211,20 +215,22 @@ final class ShardStepsTest {
   @Test
   void aShardHasCopiesOfLeases() {
     from.apply(new Command.GrantLease(7, 60_000));
-    Arrival.LeaseCopy copy = new Arrival.LeaseCopy(7, from.lease().timeToLiveOfCopies());
-    to.apply(new ShardStep.CopyLease(copy));
-    to.apply(new ShardStep.CopyLease(copy));
+    TransferredKey.LeaseCopy copy =
+        new TransferredKey.LeaseCopy(7, from.lease().timeToLiveOfCopies());
+    to.apply(new ShardCommand.CopyLease(copy));
+    to.apply(new ShardCommand.CopyLease(copy));
     assertTrue(to.lease().isCopy());
     to.apply(put("m", "1", 7));
     from.apply(new Command.RevokeLease(7));
     from.apply(new Command.GrantLease(7, 60_000));
-    Arrival.LeaseCopy later = new Arrival.LeaseCopy(7, from.lease().timeToLiveOfCopies());
-    to.apply(new ShardStep.CopyLease(later));
+    TransferredKey.LeaseCopy later =
+        new TransferredKey.LeaseCopy(7, from.lease().timeToLiveOfCopies());
+    to.apply(new ShardCommand.CopyLease(later));
     assertEquals(List.of(), to.content(KeyRange.ALL), "the earlier lease has ended");
     to.apply(put("m", "2", 7));
-    to.apply(new ShardStep.EndCopies(List.of(copy)));
+    to.apply(new ShardCommand.EndCopies(List.of(copy)));
     assertEquals(1, to.content(KeyRange.ALL).size());
-    to.apply(new ShardStep.EndCopies(List.of(later)));
+    to.apply(new ShardCommand.EndCopies(List.of(later)));
     assertEquals(List.of(), to.content(KeyRange.ALL));
     to.checkImage();
   }
@@ -232,26 +238,27 @@ final class ShardStepsTest {
   @Test
   void theTableKeepsShardsApart() {
     assertEquals(
-        new Outcome.ShardStepDone(1, false),
-        from.apply(new ShardStep.Add(MOVED, Map.of("n1", "h:1"))));
+        new Outcome.ShardCommandApplied(1, false),
+        from.apply(new ShardCommand.Add(MOVED, Map.of("n1", "h:1"))));
     KeyRange within = KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8));
-    assertEquals(REFUSED, from.apply(new ShardStep.Add(within, Map.of())));
+    assertEquals(REFUSED, from.apply(new ShardCommand.Add(within, Map.of())));
 
     assertEquals(
-        new Outcome.ShardStepDone(1, false),
-        from.apply(new ShardStep.Advance(1, Shard.Stage.FILLING, true)));
-    assertEquals(REFUSED, from.apply(new ShardStep.Remove(1)), "keys may be on their way");
-    ShardStep back = new ShardStep.Advance(1, Shard.Stage.RETURNING, false);
+        new Outcome.ShardCommandApplied(1, false),
+        from.apply(new ShardCommand.SetStage(1, Shard.Stage.FILLING, true)));
+    assertEquals(REFUSED, from.apply(new ShardCommand.Remove(1)), "keys may be on their way");
+    ShardCommand back = new ShardCommand.SetStage(1, Shard.Stage.RETURNING, false);
     assertEquals(REFUSED, from.apply(back), "keys may be on their way");
-    from.apply(new ShardStep.Advance(1, Shard.Stage.SERVING, false));
-    assertEquals(REFUSED, from.apply(new ShardStep.Advance(1, Shard.Stage.FILLING, false)));
+    from.apply(new ShardCommand.SetStage(1, Shard.Stage.SERVING, false));
+    assertEquals(REFUSED, from.apply(new ShardCommand.SetStage(1, Shard.Stage.FILLING, false)));
     from.checkImage();
-    from.apply(new ShardStep.Advance(1, Shard.Stage.RETURNING, false));
-    assertEquals(REFUSED, from.apply(new ShardStep.Remove(1)));
-    from.apply(new ShardStep.Advance(1, Shard.Stage.ENDED, false));
+    from.apply(new ShardCommand.SetStage(1, Shard.Stage.RETURNING, false));
+    assertEquals(REFUSED, from.apply(new ShardCommand.Remove(1)));
+    from.apply(new ShardCommand.SetStage(1, Shard.Stage.ENDED, false));
     assertEquals(
-        new Outcome.ShardStepDone(2, false), from.apply(new ShardStep.Add(within, Map.of())));
-    from.apply(new ShardStep.Remove(1));
+        new Outcome.ShardCommandApplied(2, false),
+        from.apply(new ShardCommand.Add(within, Map.of())));
+    from.apply(new ShardCommand.Remove(1));
     assertEquals(2, from.machine.territory().shards().getFirst().id());
     from.checkImage();
   }
@@ -260,13 +267,13 @@ final class ShardStepsTest {
   void aShardFollowsTheDirectory() {
     User ann = new User(new UUID(1, 1), "ann", "h", Role.WRITE, Scope.ALL, false, false, 0, 1, 1);
     from.apply(new Command.ChangeAccess(new AccessChange.AddUser(ann)));
-    List<DirectoryEntry> first = from.machine.directory().entries();
-    to.apply(new ShardStep.AdoptDirectory(first));
+    List<AuthEntry> first = from.machine.directory().entries();
+    to.apply(new ShardCommand.InstallAuthState(first));
     assertEquals(first, to.machine.directory().entries());
     from.apply(new Command.ChangeAccess(new AccessChange.SetDisabled(ann.id(), true, 2)));
-    List<DirectoryEntry> second = from.machine.directory().entries();
-    to.apply(new ShardStep.AdoptDirectory(second));
-    to.apply(new ShardStep.AdoptDirectory(first)); // it comes late
+    List<AuthEntry> second = from.machine.directory().entries();
+    to.apply(new ShardCommand.InstallAuthState(second));
+    to.apply(new ShardCommand.InstallAuthState(first)); // it comes late
     assertEquals(second, to.machine.directory().entries());
     to.checkImage();
   }

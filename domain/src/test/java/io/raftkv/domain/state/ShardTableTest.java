@@ -10,9 +10,9 @@ import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.ShardMap;
-import io.raftkv.domain.shard.ShardStep;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** The rules by which shards are split, merged and kept whole. */
 final class ShardTableTest {
-  private static final Outcome REFUSED = new Outcome.ShardStepRefused();
+  private static final Outcome REFUSED = new Outcome.ShardCommandRejected();
 
   private final LoggedState first = new LoggedState();
 
@@ -34,12 +34,12 @@ final class ShardTableTest {
     return new KeyRange(Key.of(from), true, Key.of(to), false);
   }
 
-  private static ShardStep add(String from, String to) {
-    return new ShardStep.Add(range(from, to), Map.of("n1", "h:1"));
+  private static ShardCommand add(String from, String to) {
+    return new ShardCommand.Add(range(from, to), Map.of("n1", "h:1"));
   }
 
-  private long done(ShardStep step) {
-    return assertInstanceOf(Outcome.ShardStepDone.class, first.apply(step)).number();
+  private long done(ShardCommand step) {
+    return assertInstanceOf(Outcome.ShardCommandApplied.class, first.apply(step)).number();
   }
 
   private ShardMap map() {
@@ -52,9 +52,9 @@ final class ShardTableTest {
 
   /** Ends the move of the shard, and returns its attempt. */
   private long move(long id) {
-    long attempt = done(new ShardStep.Advance(id, shard(id).stage(), true));
+    long attempt = done(new ShardCommand.SetStage(id, shard(id).stage(), true));
     done(
-        new ShardStep.Advance(
+        new ShardCommand.SetStage(
             id, shard(id).move().back() ? Shard.Stage.ENDED : Shard.Stage.SERVING, false));
     return attempt;
   }
@@ -62,7 +62,7 @@ final class ShardTableTest {
   @Test
   void aShardGivesAwayOnlyOneOfItsEnds() {
     move(done(add("b", "y")));
-    for (ShardStep wrong : List.of(add("c", "d"), add("b", "y"), add("a", "c"), add("a", "z"))) {
+    for (ShardCommand wrong : List.of(add("c", "d"), add("b", "y"), add("a", "c"), add("a", "z"))) {
       assertEquals(REFUSED, first.apply(wrong));
     }
     long tail = done(add("d", "y"));
@@ -81,11 +81,12 @@ final class ShardTableTest {
     move(done(add("b", "y")));
     long tail = done(add("d", "y"));
     long middle = done(add("c", "d"));
-    assertEquals(REFUSED, first.apply(new ShardStep.Remove(tail)), "its keys would have no shard");
-    done(new ShardStep.Remove(middle));
-    done(new ShardStep.Remove(tail));
+    assertEquals(
+        REFUSED, first.apply(new ShardCommand.Remove(tail)), "its keys would have no shard");
+    done(new ShardCommand.Remove(middle));
+    done(new ShardCommand.Remove(tail));
     assertEquals(range("b", "y"), shard(1).range());
-    assertEquals(REFUSED, first.apply(new ShardStep.Advance(tail, Shard.Stage.FILLING, true)));
+    assertEquals(REFUSED, first.apply(new ShardCommand.SetStage(tail, Shard.Stage.FILLING, true)));
   }
 
   @Test
@@ -93,30 +94,31 @@ final class ShardTableTest {
     move(done(add("a", "b")));
     move(done(add("b", "c")));
     move(done(add("c", "d")));
-    assertEquals(REFUSED, first.apply(new ShardStep.Merge(1, 3)));
-    assertEquals(REFUSED, first.apply(new ShardStep.Merge(1, 1)));
-    done(new ShardStep.Merge(1, 2));
-    assertEquals(REFUSED, first.apply(new ShardStep.Merge(2, 3)));
+    assertEquals(REFUSED, first.apply(new ShardCommand.Merge(1, 3)));
+    assertEquals(REFUSED, first.apply(new ShardCommand.Merge(1, 1)));
+    done(new ShardCommand.Merge(1, 2));
+    assertEquals(REFUSED, first.apply(new ShardCommand.Merge(2, 3)));
     assertEquals(REFUSED, first.apply(add("b", "bb")));
     long attempt = move(1);
     assertEquals(range("a", "c"), shard(2).range());
-    done(new ShardStep.Remove(1));
-    done(new ShardStep.Merge(2, 3));
+    done(new ShardCommand.Remove(1));
+    done(new ShardCommand.Merge(2, 3));
     assertTrue(move(2) > attempt, "the number of an attempt is never used again");
   }
 
   @Test
   void noBorderCutsKeysThatAreKeptTogether() {
-    done(new ShardStep.KeepTogether(new ShardEntry.Together(range("m", "n"), 0)));
+    done(new ShardCommand.KeepTogether(new ShardEntry.NoSplitRange(range("m", "n"), 0)));
     assertEquals(REFUSED, first.apply(add("a", "mm")));
     assertEquals(REFUSED, first.apply(add("ma", "mb")));
     move(done(add("m", "n")));
     assertEquals(REFUSED, first.apply(add("mm", "n")));
     assertEquals(
         REFUSED,
-        first.apply(new ShardStep.KeepTogether(new ShardEntry.Together(range("l", "o"), 0))));
+        first.apply(
+            new ShardCommand.KeepTogether(new ShardEntry.NoSplitRange(range("l", "o"), 0))));
     first.checkImage();
-    done(new ShardStep.LetSplit(range("m", "n")));
+    done(new ShardCommand.AllowSplit(range("m", "n")));
     done(add("mm", "n"));
   }
 }

@@ -169,7 +169,7 @@ final class StateImageTest {
     assertEquals(machine.view(), behind.view());
     assertTrue(behind.keySpace().floor() > atFirst, "earlier revisions cannot be read");
     StateLoader empty = behind.loader();
-    View past = new View(0, 1, 0, 0, 0, empty.hash());
+    AppliedState past = new AppliedState(0, 1, 0, 0, 0, empty.hash());
     assertThrows(IllegalStateException.class, () -> behind.install(empty, past));
     assertEquals(machine.view(), behind.view());
   }

@@ -67,7 +67,7 @@ final class StateMachineModelTest {
             machine.view().revision(),
             false,
             entry -> {
-              sum.addAndGet(Footprint.of(entry.key(), entry.versioned()));
+              sum.addAndGet(MemoryEstimate.of(entry.key(), entry.versioned()));
               return true;
             });
     return sum.get();
@@ -197,13 +197,13 @@ final class StateMachineModelTest {
         }
       }
       case Command.SetDeadline _,
-          Command.Once _,
-          Command.SentBy _,
+          Command.Idempotent _,
+          Command.Authenticated _,
           Command.ChangeAccess _,
           Command.Internal _,
-          Command.ForLease _,
+          Command.LeaseCommand _,
           Command.Compact _,
-          Command.LeapAhead _,
+          Command.BumpRevision _,
           Command.OrderedTxn _ -> // has a model of its own
           throw new AssertionError(command);
     }

@@ -122,8 +122,8 @@ final class StateMachineTest {
     assertEquals(new Outcome.KeyNotFound(), apply(new Command.SetDeadline(B, 50)));
     assertEquals(new Outcome.DeadlineSet(2), apply(new Command.SetDeadline(A, 50)));
     assertEquals(List.of(), machine.deadlines().due(49, 10));
-    List<Command.Lapsed> due = machine.deadlines().due(50, 10);
-    assertEquals(List.of(new Command.Lapsed(A, 2)), due);
+    List<Command.ExpiredKey> due = machine.deadlines().due(50, 10);
+    assertEquals(List.of(new Command.ExpiredKey(A, 2)), due);
     VersionedValue withDeadline = read(A, 2);
     assertNotNull(withDeadline);
     assertEquals(1, withDeadline.version());
@@ -142,10 +142,10 @@ final class StateMachineTest {
   @Test
   void keepsTheFirstIdentityAndLeavesItOutOfTheHash() {
     apply(put(A, "1"));
-    View before = machine.view();
-    assertEquals(new Outcome.StoreNamed(7), apply(new Command.NameStore(7)));
-    assertEquals(new Outcome.StoreNamed(7), apply(new Command.NameStore(8)));
-    View named = machine.view();
+    AppliedState before = machine.view();
+    assertEquals(new Outcome.StoreIdSet(7), apply(new Command.SetStoreId(7)));
+    assertEquals(new Outcome.StoreIdSet(7), apply(new Command.SetStoreId(8)));
+    AppliedState named = machine.view();
     assertEquals(7, named.storeId());
     assertEquals(before.hash(), named.hash());
     assertEquals(before.revision(), named.revision());
@@ -268,9 +268,9 @@ final class StateMachineTest {
       apply(new Command.Batch(puts));
     }
     assertTrue(machine.keySpace().floor() >= 89, () -> "floor " + machine.keySpace().floor());
-    List<Command.Lapsed> lapsed = new ArrayList<>();
+    List<Command.ExpiredKey> lapsed = new ArrayList<>();
     for (int i = 0; i < 500; i++) {
-      lapsed.add(new Command.Lapsed(Key.of("k" + i), 100));
+      lapsed.add(new Command.ExpiredKey(Key.of("k" + i), 100));
     }
     apply(new Command.Expire(lapsed));
     assertEquals(0, machine.view().keys());

@@ -143,7 +143,7 @@ final class TxnTest {
   @Test
   void aRetryGetsTheFirstOutcome() {
     Command once =
-        new Command.Once(
+        new Command.Idempotent(
             new RequestId("c", 1),
             new Command.Txn(
                 List.of(version(A, Relation.EQUAL, 0)), List.of(put(A, "1")), List.of(delete(A))));
@@ -153,7 +153,7 @@ final class TxnTest {
     assertEquals(
         new Outcome.RequestIdReused(),
         apply(
-            new Command.Once(
+            new Command.Idempotent(
                 new RequestId("c", 1), new Command.Txn(List.of(), List.of(), List.of()))));
   }
 

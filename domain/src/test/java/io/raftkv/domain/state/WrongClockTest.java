@@ -7,7 +7,7 @@ import io.raftkv.domain.access.Access;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Actor;
 import io.raftkv.domain.access.ApiKey;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Resolution;
@@ -65,14 +65,14 @@ final class WrongClockTest {
   }
 
   private static Command put(String client) {
-    return new Command.Once(
+    return new Command.Idempotent(
         new RequestId(client, 1),
         new Command.Put(Key.of("k"), Value.of(client), 0, Precondition.NONE));
   }
 
   private Command by(Actor actor, AccessChange change) {
-    return new Command.SentBy(
-        new Authority(actor, machine.directory().revision()), new Command.ChangeAccess(change));
+    return new Command.Authenticated(
+        new AuthContext(actor, machine.directory().revision()), new Command.ChangeAccess(change));
   }
 
   private static AccessChange revoke(UUID token, long until) {
@@ -140,7 +140,7 @@ final class WrongClockTest {
 
   private static Command noteUse(long at) {
     return new Command.ChangeAccess(
-        new AccessChange.NoteUse(List.of(new AccessChange.Use(KEY.id(), at))));
+        new AccessChange.RecordKeyUse(List.of(new AccessChange.Use(KEY.id(), at))));
   }
 
   @Test
@@ -200,7 +200,7 @@ final class WrongClockTest {
                   Access.apiKey(number, ADMIN, Role.READ).withTimes(at, at + 90 * DAY, 0)));
       case 2 ->
           new Command.ChangeAccess(
-              new AccessChange.NoteUse(List.of(new AccessChange.Use(Access.id(number), at))));
+              new AccessChange.RecordKeyUse(List.of(new AccessChange.Use(Access.id(number), at))));
       default -> put("c" + random.nextInt(6));
     };
   }

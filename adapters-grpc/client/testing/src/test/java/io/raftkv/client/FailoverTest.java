@@ -9,8 +9,8 @@ import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.application.port.AppendReply;
 import io.raftkv.testkit.LoopbackPort;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -187,12 +187,12 @@ final class FailoverTest {
 
   @Test
   void clientAndServerVerifyEachOthersCertificates() throws Exception {
-    TestAuthority authority = TestAuthority.named("test");
+    TestCa authority = TestCa.named("test");
     Path trusted = Files.writeString(folder.resolve("ca.pem"), authority.text());
     Path certificate = folder.resolve("client.pem");
     Path key = folder.resolve("client.key");
-    authority.issue(CertificateWish.client("ann")).write(certificate, key);
-    var context = authority.context(authority.issue(CertificateWish.server()));
+    authority.issue(CertificateSpec.client("ann")).write(certificate, key);
+    var context = authority.context(authority.issue(CertificateSpec.server()));
     GrpcEndpoint endpoint = server.open(0, new GrpcTls(() -> context, true));
     opened.add(endpoint);
     RaftKvClientBuilder builder =
@@ -206,8 +206,7 @@ final class FailoverTest {
     try (RaftKvClient client = builder.tls(tls).build()) {
       assertThrows(RaftKvException.class, () -> client.put("a", "2"));
     }
-    Path other =
-        Files.writeString(folder.resolve("other.pem"), TestAuthority.named("other").text());
+    Path other = Files.writeString(folder.resolve("other.pem"), TestCa.named("other").text());
     try (RaftKvClient client = builder.tls(TlsOptions.trusting(other)).build()) {
       RaftKvException fault = assertThrows(RaftKvException.class, () -> client.put("a", "2"));
       assertEquals(RaftKvException.UNREACHABLE, fault.code(), fault::getMessage);

@@ -3,24 +3,24 @@ package io.raftkv.client;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcOptions;
 import io.raftkv.adapters.grpc.GrpcTls;
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Deadlines;
-import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.NodeStatusProvider;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.StoreStatistics;
-import io.raftkv.application.edge.Entrance;
+import io.raftkv.application.edge.AdmissionControl;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.port.RateLimiter;
 import io.raftkv.application.service.LogSnapshots;
 import io.raftkv.domain.state.Retention;
-import io.raftkv.testkit.LiveStore;
 import io.raftkv.testkit.LoopbackPort;
 import io.raftkv.testkit.ScriptedCluster;
 import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.ScriptedShards;
+import io.raftkv.testkit.TestStore;
 import io.raftkv.testkit.access.AccessUseCases;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +39,7 @@ final class RealServer implements AutoCloseable {
   final ScriptedCluster cluster = new ScriptedCluster();
   final ScriptedShards shards = new ScriptedShards();
   final Queue<String> calls = new ConcurrentLinkedQueue<>(); // each as the port and the method
-  final LiveStore live;
+  final TestStore live;
   final ScriptedLog log;
   private final boolean locked;
   private final InstantSource clock;
@@ -58,7 +58,7 @@ final class RealServer implements AutoCloseable {
     this.clock = clock;
     AtomicReference<ScriptedLog> made = new AtomicReference<>();
     live =
-        new LiveStore(
+        new TestStore(
             state -> {
               ScriptedLog scripted = new ScriptedLog(state);
               made.set(scripted);
@@ -83,7 +83,7 @@ final class RealServer implements AutoCloseable {
     return GrpcEndpoint.start(
         new GrpcOptions(host, port, 1 << 20, 4096, 1_000, tls),
         new UseCases(
-            new Entrance(access.access(), RateLimiter.NONE),
+            new AdmissionControl(access.access(), RateLimiter.NONE),
             access.sessions(),
             access.accounts(),
             access.roles(),
@@ -94,7 +94,7 @@ final class RealServer implements AutoCloseable {
             shards,
             new Deadlines(clock),
             SlowRequests.NONE,
-            new AnswerBudget(64 << 20, 64 << 20),
+            new ResponseBudget(64 << 20, 64 << 20),
             new ByteBudget(64 << 20)),
         (method, _, _) -> calls.add(port + " " + method),
         Runnable::run);
@@ -113,7 +113,7 @@ final class RealServer implements AutoCloseable {
     var _ = endpoint.stop(Duration.ZERO);
   }
 
-  private final class Node implements NodeInspection {
+  private final class Node implements NodeStatusProvider {
     @Override
     public NodeStatus status() {
       return new NodeStatus("standalone", "standalone", "127.0.0.1:8080", null);

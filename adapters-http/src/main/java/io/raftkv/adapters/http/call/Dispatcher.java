@@ -4,12 +4,12 @@ import io.raftkv.adapters.http.edge.CrossOrigin;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
 import io.raftkv.adapters.http.message.Framing;
 import io.raftkv.adapters.http.message.PercentDecoding;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.message.RequestLine;
 import io.raftkv.adapters.http.options.HttpOptions;
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.ByteBudget;
-import io.raftkv.application.edge.Entrance;
+import io.raftkv.application.api.ResponseBudget;
+import io.raftkv.application.edge.AdmissionControl;
 import io.raftkv.application.edge.RequestIds;
 import io.raftkv.application.trace.RequestTrace;
 import io.undertow.server.HttpHandler;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The root handler: gives each request its id, finds its route, and passes it through the {@link
- * Gate}. It also counts the requests under way, and refuses new ones while the node drains.
+ * AuthHandler}. It also counts the requests under way, and refuses new ones while the node drains.
  */
 public final class Dispatcher implements HttpHandler {
   private static final HttpString REQUEST_ID = new HttpString("X-Request-ID");
@@ -36,17 +36,17 @@ public final class Dispatcher implements HttpHandler {
   private static final long QUIET_NANOS = 500_000_000;
 
   private final Routes routes;
-  private final Gate gate;
+  private final AuthHandler gate;
   private final HttpOptions options;
   private final RequestIds ids;
-  private final Consumer<Call> log;
+  private final Consumer<HttpCall> log;
   private final ByteBudget bodies;
-  private final AnswerBudget answers;
+  private final ResponseBudget answers;
   private final SecurityHeaders securityHeaders;
   private final CrossOrigin crossOrigin;
   private final AtomicInteger underWay = new AtomicInteger();
   private final Object idle = new Object();
-  private final Consumer<Call> ended = this::ended;
+  private final Consumer<HttpCall> ended = this::ended;
   private volatile long lastArrival = System.nanoTime() - QUIET_NANOS;
   private volatile boolean leaving;
   private volatile boolean draining;
@@ -58,15 +58,15 @@ public final class Dispatcher implements HttpHandler {
    */
   public Dispatcher(
       Routes routes,
-      Entrance entrance,
-      AnswerBudget answers,
+      AdmissionControl entrance,
+      ResponseBudget answers,
       ByteBudget bodies,
       HttpOptions options,
       RequestIds ids,
-      Consumer<Call> log,
+      Consumer<HttpCall> log,
       SecurityHeaders securityHeaders) {
     this.routes = routes;
-    this.gate = new Gate(entrance);
+    this.gate = new AuthHandler(entrance);
     this.options = options;
     this.ids = ids;
     this.log = log;
@@ -107,7 +107,7 @@ public final class Dispatcher implements HttpHandler {
     String path = RequestLine.path(exchange);
     Routes.Match match = match(path);
     Route route = match == null ? Route.UNMATCHED : match.route();
-    Call call = new Call(exchange, options, bodies, answers, route, trace, start, ended);
+    HttpCall call = new HttpCall(exchange, options, bodies, answers, route, trace, start, ended);
     exchange.addExchangeCompleteListener(
         (done, next) -> {
           call.tellEnded();
@@ -116,7 +116,7 @@ public final class Dispatcher implements HttpHandler {
     call.guard(
         () -> {
           if (beyondLimit && !route.isForMonitoring()) {
-            throw RequestFault.unavailable(
+            throw RequestException.unavailable(
                 "overloaded",
                 "this node has reached its limit of connections (performance.max_connections); use"
                     + " another one, or retry later");
@@ -137,11 +137,11 @@ public final class Dispatcher implements HttpHandler {
   }
 
   private void route(
-      Call call, HttpServerExchange exchange, String path, Routes.@Nullable Match match) {
+      HttpCall call, HttpServerExchange exchange, String path, Routes.@Nullable Match match) {
     call.bodyLength(Framing.bodyLength(exchange));
     RequestLine.check(exchange);
     if (draining) {
-      throw RequestFault.unavailable("shutting_down", "this node stops; use another one");
+      throw RequestException.unavailable("shutting_down", "this node stops; use another one");
     }
     if (match == null) {
       gate.pass(
@@ -160,7 +160,7 @@ public final class Dispatcher implements HttpHandler {
     Route.Entry entry = match.route().entry(exchange.getRequestMethod());
     if (entry == null) {
       call.header(Headers.ALLOW, match.route().allow());
-      throw new RequestFault(
+      throw new RequestException(
           405,
           "method_not_allowed",
           "this path takes " + match.route().allow() + match.route().endingHint());
@@ -181,14 +181,14 @@ public final class Dispatcher implements HttpHandler {
         });
   }
 
-  private RequestFault unknownPath(String path) {
+  private RequestException unknownPath(String path) {
     return path.startsWith(AUTH_PREFIX) && !gate.checksCredentials() && !gate.hasAccounts()
-        ? new RequestFault(
+        ? new RequestException(
             404,
             "auth_disabled",
             "access control is off at this node, so it has no accounts; auth.enabled = true turns"
                 + " it on")
-        : new RequestFault(
+        : new RequestException(
             404,
             "not_found",
             routes.takesSlashes(path)
@@ -197,7 +197,7 @@ public final class Dispatcher implements HttpHandler {
                 : "there is no such path; GET / lists them");
   }
 
-  private void ended(Call call) {
+  private void ended(HttpCall call) {
     if (underWay.decrementAndGet() == 0 && draining) {
       synchronized (idle) {
         idle.notifyAll();

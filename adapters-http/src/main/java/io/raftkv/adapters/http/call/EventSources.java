@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.call;
 
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
@@ -27,7 +27,7 @@ final class EventSources {
    * Answers the call with an empty stream if a browser's {@code EventSource} would give up because
    * of the fault, although the fault will pass. Returns whether it did.
    */
-  static boolean answers(Call call, RequestFault fault) {
+  static boolean answers(HttpCall call, RequestException fault) {
     boolean passing = fault.status() == 503 || fault.status() == 429;
     if (!passing || !call.route().template().equals(WATCH) || !isEventSource(call)) {
       return false;
@@ -45,7 +45,7 @@ final class EventSources {
    * streams, and always bypass their caches for it. It cannot send credentials as headers. Scripts
    * that read the stream by other means see the status, and handle it as they do today.
    */
-  private static boolean isEventSource(Call call) {
+  private static boolean isEventSource(HttpCall call) {
     HeaderMap headers = call.requestHeaders();
     String agent = headers.getFirst(Headers.USER_AGENT);
     return call.exchange().getRequestMethod().equals(Methods.GET)

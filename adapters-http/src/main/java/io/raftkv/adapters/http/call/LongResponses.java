@@ -1,7 +1,7 @@
 package io.raftkv.adapters.http.call;
 
 import io.raftkv.adapters.http.message.Json;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.problem.Problems;
 import java.util.Optional;
 
@@ -13,35 +13,36 @@ public final class LongResponses {
    * Answers 200 with a JSON object.
    *
    * @param bytes the approximate length of the JSON
-   * @throws RequestFault 503 if that is more than the call has reserved, and the memory is taken
+   * @throws RequestException 503 if that is more than the call has reserved, and the memory is
+   *     taken
    */
-  public static void json(Call call, long bytes, Json.Fields fields) {
+  public static void json(HttpCall call, long bytes, Json.Fields fields) {
     reserve(call, bytes);
-    call.send(200, Call.JSON, Json.object(Math.toIntExact(bytes), fields));
+    call.send(200, HttpCall.JSON, Json.object(Math.toIntExact(bytes), fields));
   }
 
   /** Answers 200 with a JSON array in the same way. The callback writes its elements. */
-  public static void jsonArray(Call call, long bytes, Json.Fields elements) {
+  public static void jsonArray(HttpCall call, long bytes, Json.Fields elements) {
     reserve(call, bytes);
-    call.send(200, Call.JSON, Json.array(Math.toIntExact(bytes), elements));
+    call.send(200, HttpCall.JSON, Json.array(Math.toIntExact(bytes), elements));
   }
 
-  private static void reserve(Call call, long bytes) {
+  private static void reserve(HttpCall call, long bytes) {
     if (!call.reservation().tryReserve(bytes)) {
       throw noMemory();
     }
   }
 
   /**
-   * Returns the reply of a read or write that went through {@link Call#reservation}.
+   * Returns the reply of a read or write that went through {@link HttpCall#reservation}.
    *
-   * @throws RequestFault 503 if the request was refused
+   * @throws RequestException 503 if the request was refused
    */
   public static <T> T granted(Optional<T> reply) {
     return reply.orElseThrow(LongResponses::noMemory);
   }
 
-  private static RequestFault noMemory() {
-    return RequestFault.of(Problems.noMemoryForAnswer());
+  private static RequestException noMemory() {
+    return RequestException.of(Problems.noMemoryForAnswer());
   }
 }

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.call;
 
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.undertow.util.HttpString;
 import io.undertow.util.Methods;
 import java.util.LinkedHashMap;
@@ -29,11 +29,11 @@ public final class Route {
     this.forMonitoring = MONITORING.contains(template);
   }
 
-  /** Handles a call to its end. May throw {@link RequestFault}. */
+  /** Handles a call to its end. May throw {@link RequestException}. */
   @FunctionalInterface
   public interface Action {
     /** Handles the call. Must not block. */
-    void handle(Call call);
+    void handle(HttpCall call);
   }
 
   /**

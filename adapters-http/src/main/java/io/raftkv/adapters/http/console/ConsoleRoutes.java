@@ -1,8 +1,8 @@
 package io.raftkv.adapters.http.console;
 
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.undertow.util.HeaderValues;
 import io.undertow.util.Headers;
 import java.nio.charset.StandardCharsets;
@@ -28,26 +28,26 @@ public final class ConsoleRoutes {
   private final ConsoleFiles files = new ConsoleFiles();
 
   /** Returns whether a browser wants to show the response as a page. */
-  public static boolean isPageRequest(Call call) {
+  public static boolean isPageRequest(HttpCall call) {
     HeaderValues accept = call.requestHeaders().get(Headers.ACCEPT);
     return accept != null && accept.stream().anyMatch(types -> types.contains(PAGE_TYPE));
   }
 
   /** Redirects a browser from the overview of all routes to the console. */
-  public static void redirectFromRoot(Call call) {
+  public static void redirectFromRoot(HttpCall call) {
     redirect(call, FROM_ROOT);
   }
 
-  private static void redirect(Call call, String to) {
+  private static void redirect(HttpCall call, String to) {
     call.header(Headers.LOCATION, to);
     call.empty(302);
   }
 
-  public void page(Call call) {
+  public void page(HttpCall call) {
     send(call, PAGE);
   }
 
-  public void file(Call call) {
+  public void file(HttpCall call) {
     if (call.rawKey().length == 0) {
       redirect(call, FROM_BELOW); // relative links would fail at /ui/
     } else {
@@ -55,12 +55,13 @@ public final class ConsoleRoutes {
     }
   }
 
-  private void send(Call call, String name) {
+  private void send(HttpCall call, String name) {
     call.onWorker( // the first request for a file reads it from the disk
         () -> {
           ConsoleFiles.File file = files.get(name);
           if (file == null) {
-            throw new RequestFault(404, "not_found", "the console has no such file; it is at /ui");
+            throw new RequestException(
+                404, "not_found", "the console has no such file; it is at /ui");
           }
           SecurityHeaders.addForConsole(call.responseHeaders());
           call.header(Headers.ETAG, file.tag());

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.edge;
 
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.options.CorsOrigins;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.HeaderMap;
@@ -64,7 +64,7 @@ public final class CrossOrigin {
    * request and without credentials. Its response then has all headers, and needs no body.
    *
    * @param methods the methods of the path, for the response
-   * @throws RequestFault 403 if scripts of this origin may not call
+   * @throws RequestException 403 if scripts of this origin may not call
    */
   public boolean allowsPreflight(HttpServerExchange exchange, String methods) {
     if (origins.isEmpty()
@@ -91,7 +91,7 @@ public final class CrossOrigin {
    * <p>The rule is that of Go's {@code net/http.CrossOriginProtection}: it uses Fetch Metadata. For
    * older browsers and plain HTTP, it compares Origin with Host.
    *
-   * @throws RequestFault 403 if a foreign page sent the write
+   * @throws RequestException 403 if a foreign page sent the write
    */
   public void refuseForeignWrite(HttpServerExchange exchange) {
     HeaderMap request = exchange.getRequestHeaders();
@@ -116,8 +116,8 @@ public final class CrossOrigin {
             || origin.equalsIgnoreCase("https://" + host));
   }
 
-  private static RequestFault notAllowed() {
-    return new RequestFault(
+  private static RequestException notAllowed() {
+    return new RequestException(
         403,
         "origin_not_allowed",
         "scripts of this origin may not call; have it added to server.cors_origins");

@@ -21,11 +21,11 @@ public final class RequestOrigin implements Origin {
     this.proxies = proxies;
   }
 
-  /** Returns the sender's address, as far as it can be known: see {@link ClientAddresses}. */
+  /** Returns the sender's address, as far as it can be known: see {@link ClientAddressResolver}. */
   InetAddress client() {
     InetAddress known = client;
     if (known == null) {
-      known = ClientAddresses.of(exchange, proxies);
+      known = ClientAddressResolver.of(exchange, proxies);
       client = known;
     }
     return known;
@@ -48,6 +48,6 @@ public final class RequestOrigin implements Origin {
 
   @Override
   public boolean isLocal() {
-    return ClientAddresses.isLocal(exchange);
+    return ClientAddressResolver.isLocal(exchange);
   }
 }

@@ -2,7 +2,7 @@ package io.raftkv.adapters.http.message;
 
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.problem.Problems;
-import io.raftkv.domain.state.Footprint;
+import io.raftkv.domain.state.MemoryEstimate;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -43,7 +43,7 @@ final class BodyBuffer {
   /**
    * Returns the buffer for the next bytes. It has no room if the whole body has arrived.
    *
-   * @throws RequestFault 503 if memory is short, 413 if the body is too long
+   * @throws RequestException 503 if memory is short, 413 if the body is too long
    */
   ByteBuffer window() {
     int position = bytes.position();
@@ -65,7 +65,7 @@ final class BodyBuffer {
     long most = length == Framing.CHUNKED ? bytesMax + 1L : length;
     int wanted = (int) Math.min(most, Math.max(STEP_BYTES, 2L * position));
     boolean counts = counted > 0 || wanted > ByteBudget.SMALL_BYTES;
-    long footprint = Footprint.ofValue(wanted);
+    long footprint = MemoryEstimate.ofValue(wanted);
     if (counts) {
       count(footprint); // the old array counts as well until it has been copied
     }
@@ -79,7 +79,7 @@ final class BodyBuffer {
   /**
    * Counts the memory even of a small body, since the server has to wait for the rest of the body.
    *
-   * @throws RequestFault 503 if memory is short
+   * @throws RequestException 503 if memory is short
    */
   void countInBudget() {
     if (counted == 0) {
@@ -93,7 +93,7 @@ final class BodyBuffer {
 
   private void count(long more) {
     if (!budget.take(more)) {
-      throw RequestFault.of(Problems.noMemoryForRequest());
+      throw RequestException.of(Problems.noMemoryForRequest());
     }
     counted += more;
   }

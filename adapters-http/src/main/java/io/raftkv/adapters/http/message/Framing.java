@@ -23,7 +23,7 @@ public final class Framing {
   /**
    * Returns the length of the request's body, or 0 if it has none.
    *
-   * @throws RequestFault 400 or 501, closing the connection
+   * @throws RequestException 400 or 501, closing the connection
    */
   public static long bodyLength(HttpServerExchange exchange) {
     HeaderMap headers = exchange.getRequestHeaders();
@@ -50,7 +50,7 @@ public final class Framing {
   private static long chunked(HttpServerExchange exchange, HeaderMap headers) {
     String coding = headers.getFirst(Headers.TRANSFER_ENCODING);
     if (!"chunked".equalsIgnoreCase(coding)) {
-      throw new RequestFault(
+      throw new RequestException(
               501,
               "unsupported_transfer_encoding",
               "the only transfer coding that is understood is chunked; send the body as it is")
@@ -62,8 +62,8 @@ public final class Framing {
     return CHUNKED;
   }
 
-  private static RequestFault invalidContentLength() {
-    return RequestFault.badRequest(
+  private static RequestException invalidContentLength() {
+    return RequestException.badRequest(
             "invalid_content_length", "Content-Length is the body's length, in decimal digits")
         .closing();
   }

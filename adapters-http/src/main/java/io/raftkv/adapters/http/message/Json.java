@@ -123,7 +123,7 @@ public final class Json {
   /**
    * Parses an object.
    *
-   * @throws RequestFault 400 {@code invalid_json}
+   * @throws RequestException 400 {@code invalid_json}
    */
   public static JsonNode parseObject(byte[] bytes) {
     if (!startsAsUtf8(bytes)) {
@@ -133,7 +133,7 @@ public final class Json {
     try {
       node = READER.readTree(bytes);
     } catch (StreamConstraintsException _) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_json", "the body has too many values, or they are nested too deep");
     } catch (JsonProcessingException e) {
       String where =
@@ -143,12 +143,12 @@ public final class Json {
                   + e.getLocation().getLineNr()
                   + " column "
                   + e.getLocation().getColumnNr();
-      throw RequestFault.badRequest("invalid_json", "the body is not valid JSON" + where);
+      throw RequestException.badRequest("invalid_json", "the body is not valid JSON" + where);
     } catch (IOException _) {
       throw notUtf8();
     }
     if (node == null || !node.isObject()) {
-      throw RequestFault.badRequest("invalid_json", "the body must be a JSON object");
+      throw RequestException.badRequest("invalid_json", "the body must be a JSON object");
     }
     return node;
   }
@@ -166,7 +166,7 @@ public final class Json {
     return true;
   }
 
-  private static RequestFault notUtf8() {
-    return RequestFault.badRequest("invalid_json", "the body is not JSON in UTF-8");
+  private static RequestException notUtf8() {
+    return RequestException.badRequest("invalid_json", "the body is not JSON in UTF-8");
   }
 }

@@ -17,7 +17,7 @@ public final class PercentDecoding {
   /**
    * Decodes a part of a request target. The result is valid UTF-8.
    *
-   * @throws RequestFault 400 for a malformed escape or bad UTF-8
+   * @throws RequestException 400 for a malformed escape or bad UTF-8
    */
   public static byte[] decode(String raw, int from, int to, boolean plusIsSpace, String code) {
     byte[] out = new byte[to - from];
@@ -47,7 +47,8 @@ public final class PercentDecoding {
     }
     byte[] bytes = length == out.length ? out : Arrays.copyOf(out, length);
     if (!ascii && utf8(bytes) == null) {
-      throw RequestFault.badRequest(code, "the text is not UTF-8; percent-encode its UTF-8 bytes");
+      throw RequestException.badRequest(
+          code, "the text is not UTF-8; percent-encode its UTF-8 bytes");
     }
     return bytes;
   }
@@ -73,8 +74,8 @@ public final class PercentDecoding {
     }
   }
 
-  private static RequestFault malformed(String code) {
-    return RequestFault.badRequest(
+  private static RequestException malformed(String code) {
+    return RequestException.badRequest(
         code, "malformed percent escape; write % itself as %25, and others as %XX");
   }
 }

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.message;
 
-import io.raftkv.application.edge.Spelling;
+import io.raftkv.application.edge.DidYouMean;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,7 +21,7 @@ public final class Query {
   /**
    * Parses the raw query.
    *
-   * @throws RequestFault 400 {@code invalid_query} for a malformed escape or bad UTF-8
+   * @throws RequestException 400 {@code invalid_query} for a malformed escape or bad UTF-8
    */
   public static Query parse(String raw) {
     if (raw.isEmpty()) {
@@ -56,17 +56,17 @@ public final class Query {
    *
    * @param known the names of the route's parameters
    * @param route the method and path, for the message
-   * @throws RequestFault 400 {@code invalid_query}
+   * @throws RequestException 400 {@code invalid_query}
    */
   public void refuseUnknown(Set<String> known, String route) {
     for (String name : values.keySet()) {
       if (!known.contains(name) && !name.startsWith("_")) {
         TreeSet<String> names = new TreeSet<>(known);
-        String nearest = Spelling.nearest(name, names);
-        throw RequestFault.badRequest(
+        String nearest = DidYouMean.nearest(name, names);
+        throw RequestException.badRequest(
             "invalid_query",
             "there is an unknown query parameter"
-                + (name.matches(RequestFault.PLAIN_WORD) ? ", " + name : "")
+                + (name.matches(RequestException.PLAIN_WORD) ? ", " + name : "")
                 + (nearest == null ? "; " : "; did you mean " + nearest + "? ")
                 + route
                 + (known.isEmpty() ? " has no parameters" : " has " + String.join(", ", names)));
@@ -87,14 +87,14 @@ public final class Query {
   /**
    * Returns whether the parameter is {@code true} or 1. A missing parameter is false.
    *
-   * @throws RequestFault 400 {@code invalid_query} for any other text than true, false, 1 and 0
+   * @throws RequestException 400 {@code invalid_query} for any other text than true, false, 1 and 0
    */
   public boolean flag(String name) {
     String value = text(name);
     return switch (value) {
       case "true", "1" -> true;
       case "", "false", "0" -> false;
-      default -> throw RequestFault.badRequest("invalid_query", name + " is true or false");
+      default -> throw RequestException.badRequest("invalid_query", name + " is true or false");
     };
   }
 }

@@ -107,8 +107,8 @@ public final class RequestBody {
    * Receives the whole body, then continues with it on the I/O thread.
    *
    * @param bytesMax the longest allowed body
-   * @throws RequestFault if the body is too large, malformed or late, or if memory is short; thrown
-   *     here, or later within the guard
+   * @throws RequestException if the body is too large, malformed or late, or if memory is short;
+   *     thrown here, or later within the guard
    */
   public void receive(int bytesMax, Consumer<byte[]> then) {
     if (length > bytesMax) {
@@ -140,7 +140,7 @@ public final class RequestBody {
       if (fill(source, buffer)) {
         finishReceiving(() -> then.accept(buffer.take()));
       }
-    } catch (RequestFault fault) {
+    } catch (RequestException fault) {
       finishReceiving(
           () -> {
             throw fault;
@@ -170,7 +170,7 @@ public final class RequestBody {
       fine = true;
       return read < 0;
     } catch (IOException _) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
               "invalid_body",
               "the body ended early or its chunks are malformed; check Content-Length or the"
                   + " chunks' sizes")
@@ -194,7 +194,7 @@ public final class RequestBody {
         throw new IOException("the client does not read");
       }
     } catch (IOException e) {
-      throw RequestFault.badRequest("invalid_body", "100 (Continue) cannot be sent: " + e)
+      throw RequestException.badRequest("invalid_body", "100 (Continue) cannot be sent: " + e)
           .closing();
     }
   }
@@ -222,7 +222,7 @@ public final class RequestBody {
       case RECEIVING ->
           finishReceiving(
               () -> {
-                throw new RequestFault(
+                throw new RequestException(
                         408,
                         "request_timeout",
                         "the body did not arrive within "
@@ -332,8 +332,8 @@ public final class RequestBody {
         });
   }
 
-  static RequestFault tooLarge(int bytesMax) {
-    return new RequestFault(
+  static RequestException tooLarge(int bytesMax) {
+    return new RequestException(
         413, "request_too_large", "the request body is longer than " + bytesMax + " bytes");
   }
 }

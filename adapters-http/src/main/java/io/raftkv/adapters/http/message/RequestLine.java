@@ -23,20 +23,20 @@ public final class RequestLine {
   /**
    * Refuses request lines that a proxy before this server may have read differently.
    *
-   * @throws RequestFault 400, closing the connection
+   * @throws RequestException 400, closing the connection
    */
   public static void check(HttpServerExchange exchange) {
     // Undertow reads get as GET, and answers head without a body, unlike other servers.
     String method = exchange.getRequestMethod().toString();
     for (int i = 0; i < method.length(); i++) {
       if (method.charAt(i) >= 'a' && method.charAt(i) <= 'z') {
-        throw RequestFault.badRequest(
+        throw RequestException.badRequest(
                 "invalid_method", "methods are written in capitals, such as GET")
             .closing();
       }
     }
     if (exchange.isHostIncludedInRequestURI() && !isWebUrl(exchange.getRequestURI())) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
               "invalid_target", "a request's target is a path, or a URL of http or https")
           .closing();
     }

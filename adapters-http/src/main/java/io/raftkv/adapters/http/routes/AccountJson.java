@@ -3,7 +3,7 @@ package io.raftkv.adapters.http.routes;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkv.adapters.http.message.PercentDecoding;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Caller;
 import io.raftkv.domain.access.ApiKey;
@@ -108,7 +108,7 @@ final class AccountJson {
 
   /** Returns whether a user is to reach only the keys of its named roles. */
   static boolean isWithoutKeys(JsonNode body) {
-    return NO_ROLE.equals(Requests.text(body, "role"));
+    return NO_ROLE.equals(RequestParser.text(body, "role"));
   }
 
   /** Returns the scope of a new user with the role none, for which the body must name no keys. */
@@ -125,13 +125,13 @@ final class AccountJson {
 
   /** Returns the role that the body names. */
   static Role role(JsonNode body) {
-    String text = Requests.text(body, "role");
+    String text = RequestParser.text(body, "role");
     return switch (text) {
       case "read" -> Role.READ;
       case "write" -> Role.WRITE;
       case "admin" -> Role.ADMIN;
       case null, default ->
-          throw RequestFault.badRequest("invalid_role", "role is one of read, write and admin");
+          throw RequestException.badRequest("invalid_role", "role is one of read, write and admin");
     };
   }
 
@@ -171,15 +171,15 @@ final class AccountJson {
     return prefixes.isEmpty() ? Scope.ALL : Scope.of(prefixes);
   }
 
-  private static RequestFault invalidScope(String message) {
-    return RequestFault.badRequest("invalid_scope", message);
+  private static RequestException invalidScope(String message) {
+    return RequestException.badRequest("invalid_scope", message);
   }
 
   /** Returns the text of a required field. */
   static String required(JsonNode body, String name) {
-    @Nullable String text = Requests.text(body, name);
+    @Nullable String text = RequestParser.text(body, name);
     if (text == null) {
-      throw RequestFault.badRequest("invalid_request", name + " is missing");
+      throw RequestException.badRequest("invalid_request", name + " is missing");
     }
     return text;
   }

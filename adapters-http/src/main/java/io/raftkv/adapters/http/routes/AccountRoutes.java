@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.application.api.Sessions;
 import java.util.Set;
@@ -20,21 +20,21 @@ final class AccountRoutes {
     this.sessions = sessions;
   }
 
-  void login(Call call) {
+  void login(HttpCall call) {
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, LOGIN_FIELDS);
+          RequestParser.refuseUnknown(body, LOGIN_FIELDS);
           String name = AccountJson.required(body, USERNAME);
           String password = AccountJson.required(body, PASSWORD);
-          AccountAnswers.await(
+          AuthResponses.await(
               call,
               sessions.login(call.origin(), name, password),
               session -> answer(call, session));
         });
   }
 
-  private static void answer(Call call, Sessions.Session session) {
+  private static void answer(HttpCall call, Sessions.Session session) {
     call.json(
         200,
         json -> {
@@ -46,22 +46,22 @@ final class AccountRoutes {
         });
   }
 
-  void refresh(Call call) {
-    AccountAnswers.await(
+  void refresh(HttpCall call) {
+    AuthResponses.await(
         call, sessions.refresh(call.knownCaller()), session -> answer(call, session));
   }
 
-  void logout(Call call) {
-    AccountAnswers.refuseConditions(call);
-    AccountAnswers.await(
+  void logout(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    AuthResponses.await(
         call,
         sessions.logout(call.knownCaller()),
         user ->
             call.json(200, json -> json.writeStringField("message", "Logged out successfully")));
   }
 
-  void me(Call call) {
-    AccountAnswers.answer(
+  void me(HttpCall call) {
+    AuthResponses.answer(
         call,
         sessions.me(call.knownCaller()),
         user ->
@@ -76,15 +76,15 @@ final class AccountRoutes {
                 }));
   }
 
-  void changePassword(Call call) {
-    AccountAnswers.refuseConditions(call);
+  void changePassword(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, PASSWORD_FIELDS);
+          RequestParser.refuseUnknown(body, PASSWORD_FIELDS);
           String old = AccountJson.required(body, OLD_PASSWORD);
           String fresh = AccountJson.required(body, NEW_PASSWORD);
-          AccountAnswers.await(
+          AuthResponses.await(
               call,
               sessions.changePassword(call.knownCaller(), old, fresh),
               user ->

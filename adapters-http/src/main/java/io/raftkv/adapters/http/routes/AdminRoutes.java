@@ -1,7 +1,7 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.adapters.http.call.Call;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.BackupReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Snapshot;
@@ -36,7 +36,7 @@ final class AdminRoutes {
     this.snapshots = snapshots;
   }
 
-  void snapshot(Call call) {
+  void snapshot(HttpCall call) {
     call.await(
         snapshots.take(),
         reply -> {
@@ -55,60 +55,61 @@ final class AdminRoutes {
   }
 
   /** Drops the history before a revision, on all nodes. */
-  static void compact(Call call) {
-    AccountAnswers.refuseConditions(call);
+  static void compact(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, COMPACT_FIELDS);
-          long revision = Requests.number(body, "revision");
+          RequestParser.refuseUnknown(body, COMPACT_FIELDS);
+          long revision = RequestParser.number(body, "revision");
           if (revision == 0) {
-            throw RequestFault.badRequest("invalid_revision", "revision is a positive number");
+            throw RequestException.badRequest("invalid_revision", "revision is a positive number");
           }
           call.await(call.store().compact(revision), reply -> compacted(call, reply));
         });
   }
 
-  private static void compacted(Call call, WriteReply reply) {
+  private static void compacted(HttpCall call, WriteReply reply) {
     if (reply instanceof WriteReply.Applied(Outcome.Compacted(long revision))) {
       call.json(200, json -> json.writeNumberField("oldest_revision", revision));
     } else {
-      call.fail(RequestFault.of(Problems.of(reply)));
+      call.fail(RequestException.of(Problems.of(reply)));
     }
   }
 
   /** Makes revisions go on far above those of a store from which clients move here. */
-  static void leapAhead(Call call) {
-    AccountAnswers.refuseConditions(call);
+  static void leapAhead(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, LEAP_FIELDS);
-          long above = Requests.number(body, "above");
-          if (above > Command.LeapAhead.ABOVE_MAX) {
-            throw RequestFault.badRequest(
-                "invalid_revision", "above is a revision, at most " + Command.LeapAhead.ABOVE_MAX);
+          RequestParser.refuseUnknown(body, LEAP_FIELDS);
+          long above = RequestParser.number(body, "above");
+          if (above > Command.BumpRevision.ABOVE_MAX) {
+            throw RequestException.badRequest(
+                "invalid_revision",
+                "above is a revision, at most " + Command.BumpRevision.ABOVE_MAX);
           }
           call.await(call.store().leapAhead(above), reply -> leapt(call, reply));
         });
   }
 
-  private static void leapt(Call call, WriteReply reply) {
+  private static void leapt(HttpCall call, WriteReply reply) {
     if (reply instanceof WriteReply.Applied(Outcome.Compacted(long revision))) {
       call.json(200, json -> json.writeNumberField("revision", revision));
     } else {
-      call.fail(RequestFault.of(Problems.of(reply)));
+      call.fail(RequestException.of(Problems.of(reply)));
     }
   }
 
-  void backup(Call call) {
+  void backup(HttpCall call) {
     call.body(unwanted -> open(call));
   }
 
-  private void open(Call call) {
+  private void open(HttpCall call) {
     if (backups.incrementAndGet() > BACKUPS_MAX) {
       backups.decrementAndGet();
-      throw RequestFault.unavailable(
+      throw RequestException.unavailable(
           "overloaded", BACKUPS_MAX + " backups are under way; retry when one of them has ended");
     }
     call.whenEnded(backups::decrementAndGet);
@@ -127,7 +128,7 @@ final class AdminRoutes {
   }
 
   /** Adds the headers of a backup. It has no ETag: snapshots of one revision may differ. */
-  private static void describe(Call call, Snapshot snapshot, boolean hasQuorum) {
+  private static void describe(HttpCall call, Snapshot snapshot, boolean hasQuorum) {
     call.header(KeyRoutes.REVISION, Long.toString(snapshot.revision()));
     call.header(INDEX, Long.toString(snapshot.index()));
     call.header(QUORUM, Boolean.toString(hasQuorum));
@@ -139,9 +140,9 @@ final class AdminRoutes {
             + ".rkv\"");
   }
 
-  private static RequestFault failed(String reason) {
+  private static RequestException failed(String reason) {
     Problem problem = Problems.snapshotFailed(reason);
     // Not 503, after which many clients send the same request again at once.
-    return new RequestFault(500, problem.code(), problem.message());
+    return new RequestException(500, problem.code(), problem.message());
   }
 }

@@ -7,7 +7,7 @@ import io.raftkv.adapters.http.console.ConsoleRoutes;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Deadlines;
-import io.raftkv.application.api.NodeInspection;
+import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.edge.UseCases;
 import io.undertow.util.Methods;
 import java.util.function.Supplier;
@@ -291,7 +291,7 @@ public final class AllRoutes {
                     AdminRoutes::leapAhead));
   }
 
-  private static void addCluster(Routes routes, Cluster cluster, NodeInspection node) {
+  private static void addCluster(Routes routes, Cluster cluster, NodeStatusProvider node) {
     ClusterRoutes views = new ClusterRoutes(cluster, node);
     ClusterChangeRoutes changes = new ClusterChangeRoutes(cluster);
     routes

@@ -1,9 +1,9 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Accounts.NewKey;
 import io.raftkv.application.duration.GoDuration;
@@ -29,11 +29,11 @@ final class ApiKeyRoutes {
     this.accounts = accounts;
   }
 
-  void list(Call call) {
-    AccountAnswers.await(call, accounts.keys(call.knownCaller()), keys -> list(call, keys));
+  void list(HttpCall call) {
+    AuthResponses.await(call, accounts.keys(call.knownCaller()), keys -> list(call, keys));
   }
 
-  private void list(Call call, List<ApiKey> keys) {
+  private void list(HttpCall call, List<ApiKey> keys) {
     long bytes = KEY_BYTES;
     for (ApiKey key : keys) {
       bytes += KEY_BYTES + 6L * key.scope().bytes();
@@ -53,32 +53,32 @@ final class ApiKeyRoutes {
                 }));
   }
 
-  void get(Call call) {
-    AccountAnswers.await(
+  void get(HttpCall call) {
+    AuthResponses.await(
         call,
         accounts.key(call.knownCaller(), id(call)),
         key -> call.json(200, json -> AccountJson.apiKey(json, key, accounts)));
   }
 
-  private static UUID id(Call call) {
-    return AccountAnswers.id(call, AccessRefusal.NO_SUCH_KEY);
+  private static UUID id(HttpCall call) {
+    return AuthResponses.id(call, AccessRefusal.NO_SUCH_KEY);
   }
 
-  void add(Call call) {
-    AccountAnswers.refuseConditions(call);
+  void add(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, KEY_FIELDS);
-          String name = Requests.text(body, "name");
+          RequestParser.refuseUnknown(body, KEY_FIELDS);
+          String name = RequestParser.text(body, "name");
           NewKey key =
               new NewKey(
                   name == null ? "" : name,
                   AccountJson.role(body),
                   AccountJson.scope(body, call.options().maxKeyBytes()),
                   expiresIn(body),
-                  Requests.text(body, "key"));
-          AccountAnswers.await(
+                  RequestParser.text(body, "key"));
+          AuthResponses.await(
               call,
               accounts.addKey(call.knownCaller(), key),
               issued ->
@@ -93,7 +93,7 @@ final class ApiKeyRoutes {
 
   /** Returns the lifetime in the body, or null for a key that never expires. */
   private static @Nullable Duration expiresIn(JsonNode body) {
-    String text = Requests.text(body, EXPIRES_IN);
+    String text = RequestParser.text(body, EXPIRES_IN);
     if (text == null || text.isEmpty()) {
       return null;
     }
@@ -101,14 +101,14 @@ final class ApiKeyRoutes {
         .filter(Duration::isPositive)
         .orElseThrow(
             () ->
-                RequestFault.badRequest(
+                RequestException.badRequest(
                     "invalid_expires_in",
                     EXPIRES_IN + " is a positive duration such as 720h; left out, for ever"));
   }
 
-  void delete(Call call) {
-    AccountAnswers.refuseConditions(call);
-    AccountAnswers.await(
+  void delete(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    AuthResponses.await(
         call, accounts.deleteKey(call.knownCaller(), id(call)), key -> call.empty(204));
   }
 }

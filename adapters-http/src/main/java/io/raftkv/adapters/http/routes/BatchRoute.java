@@ -1,8 +1,8 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
@@ -15,15 +15,15 @@ final class BatchRoute {
   private static final int OPERATIONS_MAX = 1000;
   private static final Set<String> BODY_FIELDS = Set.of("operations");
 
-  private final Operations operations;
+  private final OperationParser operations;
 
   BatchRoute(Deadlines deadlines) {
-    this.operations = new Operations(deadlines);
+    this.operations = new OperationParser(deadlines);
   }
 
-  void post(Call call) {
+  void post(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
-    RequestId id = Requests.id(call);
+    RequestId id = RequestParser.id(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
@@ -34,21 +34,22 @@ final class BatchRoute {
         });
   }
 
-  private List<Command.Change> changes(Call call, JsonNode body) {
-    Requests.refuseUnknown(body, BODY_FIELDS);
+  private List<Command.Change> changes(HttpCall call, JsonNode body) {
+    RequestParser.refuseUnknown(body, BODY_FIELDS);
     JsonNode array = body.get("operations");
     if (array == null || !array.isArray() || array.isEmpty()) {
-      throw RequestFault.badRequest("invalid_request", "operations must be an array, not empty");
+      throw RequestException.badRequest(
+          "invalid_request", "operations must be an array, not empty");
     }
     if (array.size() > OPERATIONS_MAX) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "too_many_operations",
           "a batch has at most " + OPERATIONS_MAX + " operations, not " + array.size());
     }
-    return Operations.each(array, "operations", each -> operations.change(call, each));
+    return OperationParser.each(array, "operations", each -> operations.change(call, each));
   }
 
-  private static void answer(Call call, List<Command.Change> changes, Outcome outcome) {
+  private static void answer(HttpCall call, List<Command.Change> changes, Outcome outcome) {
     if (!(outcome instanceof Outcome.BatchApplied applied)) {
       throw KeyRoutes.unexpected(outcome);
     }

@@ -1,12 +1,12 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.message.Json;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Cluster.ChangeReply;
-import io.raftkv.application.api.Cluster.Newcomer;
+import io.raftkv.application.api.Cluster.JoinRequest;
 import io.raftkv.application.edge.PeerAddress;
 import io.raftkv.application.problem.ClusterProblems;
 import java.util.Set;
@@ -32,11 +32,11 @@ final class ClusterChangeRoutes {
     this.cluster = cluster;
   }
 
-  void join(Call call) {
+  void join(HttpCall call) {
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Newcomer newcomer = newcomer(body);
+          JoinRequest newcomer = newcomer(body);
           changed(
               call,
               cluster.join(newcomer),
@@ -53,27 +53,27 @@ final class ClusterChangeRoutes {
    * Reads the node that wants to join. Its addresses for clients are accepted but not used, since
    * nodes tell each other these addresses.
    */
-  private static Newcomer newcomer(JsonNode body) {
-    Requests.refuseUnknown(body, JOIN_FIELDS);
+  private static JoinRequest newcomer(JsonNode body) {
+    RequestParser.refuseUnknown(body, JOIN_FIELDS);
     String nodeId = nodeId(body, NODE_ID);
-    String address = Requests.text(body, ADDRESS);
+    String address = RequestParser.text(body, ADDRESS);
     if (address == null || !PeerAddress.isValid(address)) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_request",
           ADDRESS
               + (address == null ? " is missing; it is" : " must be")
               + " the host:port at which the other nodes reach this one, such as node2:7000");
     }
-    var _ = Requests.text(body, HTTP_ADDRESS);
-    var _ = Requests.text(body, GRPC_ADDRESS);
-    return new Newcomer(nodeId, address);
+    var _ = RequestParser.text(body, HTTP_ADDRESS);
+    var _ = RequestParser.text(body, GRPC_ADDRESS);
+    return new JoinRequest(nodeId, address);
   }
 
-  void remove(Call call) {
+  void remove(HttpCall call) {
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, REMOVE_FIELDS);
+          RequestParser.refuseUnknown(body, REMOVE_FIELDS);
           changed(
               call,
               cluster.remove(nodeId(body, NODE_ID)),
@@ -86,7 +86,7 @@ final class ClusterChangeRoutes {
   }
 
   /** Transfers the leadership to the member in the body, or lets the cluster choose a member. */
-  void stepDown(Call call) {
+  void stepDown(HttpCall call) {
     call.body(
         bytes -> {
           if (bytes.length == 0) {
@@ -103,13 +103,13 @@ final class ClusterChangeRoutes {
         });
   }
 
-  void transfer(Call call) {
+  void transfer(HttpCall call) {
     KeyDetailRoutes.parseBody(
         call,
         body -> {
           String target = target(body);
           if (target == null) {
-            throw RequestFault.badRequest(
+            throw RequestException.badRequest(
                 "invalid_request",
                 TARGET
                     + " is missing: name the member that is to lead, or let the cluster choose by"
@@ -120,11 +120,11 @@ final class ClusterChangeRoutes {
   }
 
   private static @Nullable String target(JsonNode body) {
-    Requests.refuseUnknown(body, TRANSFER_FIELDS);
-    return Requests.text(body, TARGET) == null ? null : nodeId(body, TARGET);
+    RequestParser.refuseUnknown(body, TRANSFER_FIELDS);
+    return RequestParser.text(body, TARGET) == null ? null : nodeId(body, TARGET);
   }
 
-  private static void transferred(Call call, CompletableFuture<ChangeReply> reply) {
+  private static void transferred(HttpCall call, CompletableFuture<ChangeReply> reply) {
     changed(
         call,
         reply,
@@ -136,9 +136,9 @@ final class ClusterChangeRoutes {
   }
 
   private static String nodeId(JsonNode body, String field) {
-    String nodeId = Requests.text(body, field);
+    String nodeId = RequestParser.text(body, field);
     if (nodeId == null || !Cluster.isNodeId(nodeId)) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_request",
           field
               + (nodeId == null ? " is missing; it is" : " must be")
@@ -155,14 +155,14 @@ final class ClusterChangeRoutes {
   }
 
   private static void changed(
-      Call call, CompletableFuture<ChangeReply> future, ResponseFields fields) {
+      HttpCall call, CompletableFuture<ChangeReply> future, ResponseFields fields) {
     call.await(
         future,
         reply -> {
           if (reply instanceof ChangeReply.Done(String nodeId)) {
             call.json(200, fields.of(nodeId));
           } else {
-            call.fail(RequestFault.of(ClusterProblems.of(reply)));
+            call.fail(RequestException.of(ClusterProblems.of(reply)));
           }
         });
   }

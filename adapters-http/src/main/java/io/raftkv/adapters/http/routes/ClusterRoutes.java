@@ -1,27 +1,27 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Cluster.Member;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.api.NodeInspection;
-import io.raftkv.application.edge.VisibleFigures;
+import io.raftkv.application.api.NodeStatusProvider;
+import io.raftkv.application.edge.StatusFilter;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Routes below {@code /cluster} that show the members and the leader. */
 final class ClusterRoutes {
   private final Cluster cluster;
-  private final NodeInspection node;
+  private final NodeStatusProvider node;
 
-  ClusterRoutes(Cluster cluster, NodeInspection node) {
+  ClusterRoutes(Cluster cluster, NodeStatusProvider node) {
     this.cluster = cluster;
     this.node = node;
   }
 
-  void nodes(Call call) {
+  void nodes(HttpCall call) {
     call.await(
         cluster.members().thenApply(call.admission().figures()::of),
         members ->
@@ -59,7 +59,7 @@ final class ClusterRoutes {
     }
   }
 
-  void leader(Call call) {
+  void leader(HttpCall call) {
     Leadership leadership = cluster.leadership();
     call.json(
         200,
@@ -73,8 +73,8 @@ final class ClusterRoutes {
         });
   }
 
-  void leadership(Call call) {
-    VisibleFigures figures = call.admission().figures();
+  void leadership(HttpCall call) {
+    StatusFilter figures = call.admission().figures();
     Leadership leadership = figures.of(cluster.leadership());
     call.json(
         200,

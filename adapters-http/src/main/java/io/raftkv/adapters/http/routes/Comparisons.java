@@ -1,16 +1,16 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
-import io.raftkv.adapters.http.message.RequestFault;
-import io.raftkv.domain.command.Branches;
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Comparison.Relation;
+import io.raftkv.domain.command.TxnTree;
 import java.util.List;
 import java.util.Set;
 
-/** Parses the comparisons of transactions. All methods throw {@link RequestFault} 400. */
+/** Parses the comparisons of transactions. All methods throw {@link RequestException} 400. */
 final class Comparisons {
   private static final List<String> OPERANDS =
       List.of("version", "create_revision", "mod_revision", "lease");
@@ -42,29 +42,29 @@ final class Comparisons {
   private Comparisons() {}
 
   /** Parses a comparison of one key. */
-  static Comparison ofKey(Call call, JsonNode comparison) {
+  static Comparison ofKey(HttpCall call, JsonNode comparison) {
     Ranges.refuseUnordered(comparison, "prefix", "from", "to", "lease");
-    Requests.refuseUnknown(comparison, FIELDS);
+    RequestParser.refuseUnknown(comparison, FIELDS);
     return new Comparison(
-        Operations.key(call, comparison), relation(comparison), operand(comparison, FIELDS));
+        OperationParser.key(call, comparison), relation(comparison), operand(comparison, FIELDS));
   }
 
   /** Parses a condition of an ordered transaction, which can compare all keys of a range. */
-  static Branches.Condition ofRange(Call call, JsonNode comparison) {
-    Requests.refuseUnknown(comparison, ORDERED_FIELDS);
-    return new Branches.Condition(
+  static TxnTree.Condition ofRange(HttpCall call, JsonNode comparison) {
+    RequestParser.refuseUnknown(comparison, ORDERED_FIELDS);
+    return new TxnTree.Condition(
         Ranges.ofKeys(call, comparison), relation(comparison), operand(comparison, ORDERED_FIELDS));
   }
 
   private static Relation relation(JsonNode comparison) {
-    String word = Requests.text(comparison, "relation");
+    String word = RequestParser.text(comparison, "relation");
     return switch (word == null ? "equal" : word) {
       case "equal" -> Relation.EQUAL;
       case "not_equal" -> Relation.NOT_EQUAL;
       case "less" -> Relation.LESS;
       case "greater" -> Relation.GREATER;
       default ->
-          throw RequestFault.badRequest(
+          throw RequestException.badRequest(
               "invalid_request", "relation is equal, not_equal, less or greater");
     };
   }
@@ -73,20 +73,21 @@ final class Comparisons {
     boolean value = comparison.has("value") || comparison.has("value_base64");
     List<String> given = OPERANDS.stream().filter(comparison::has).toList();
     if (given.size() + (value ? 1 : 0) != 1) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_request",
           "give one of version, create_revision, mod_revision, "
               + (known.contains("lease") ? "lease, " : "")
               + "value and value_base64");
     }
     if (value) {
-      return new Operand.Content(Requests.value(comparison, "value", "value_base64"));
+      return new Operand.Content(RequestParser.value(comparison, "value", "value_base64"));
     }
     return switch (given.getFirst()) {
-      case "version" -> new Operand.Version(Requests.number(comparison, "version"));
+      case "version" -> new Operand.Version(RequestParser.number(comparison, "version"));
       case "create_revision" ->
-          new Operand.CreateRevision(Requests.number(comparison, "create_revision"));
-      case "mod_revision" -> new Operand.ModRevision(Requests.number(comparison, "mod_revision"));
+          new Operand.CreateRevision(RequestParser.number(comparison, "create_revision"));
+      case "mod_revision" ->
+          new Operand.ModRevision(RequestParser.number(comparison, "mod_revision"));
       default -> new Operand.Lease(LeaseId.compared(comparison));
     };
   }

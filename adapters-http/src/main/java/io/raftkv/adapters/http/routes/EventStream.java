@@ -1,8 +1,8 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.edge.SecurityHeaders;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.Watch;
 import io.raftkv.application.api.WatchBuffer;
@@ -36,23 +36,23 @@ final class EventStream implements Watcher {
   private static final Logger LOG = LogManager.getLogger(EventStream.class);
   private static final HttpString ACCEL_BUFFERING = new HttpString("X-Accel-Buffering");
 
-  private final Call call;
+  private final HttpCall call;
   private final HttpServerExchange exchange;
-  private final Events events;
+  private final SseEvents events;
   private final PendingEvents pending = new PendingEvents();
   private final AtomicBoolean flushing = new AtomicBoolean();
   private final CompletableFuture<Watch> watch = new CompletableFuture<>();
   private volatile boolean started; // whether the response is a stream of events, and not an error
   private @Nullable StreamSinkChannel sink; // used by the I/O thread only
 
-  private EventStream(Call call, Events events) {
+  private EventStream(HttpCall call, SseEvents events) {
     this.call = call;
     this.exchange = call.exchange();
     this.events = events;
   }
 
   /** Answers the call with a watch, which lasts as long as its connection. */
-  static void open(Call call, WatchQuery query, Events events) {
+  static void open(HttpCall call, WatchQuery query, SseEvents events) {
     if (call.exchange().getRequestMethod().equals(Methods.HEAD)) {
       head(call);
       call.exchange().endExchange();
@@ -70,7 +70,7 @@ final class EventStream implements Watcher {
                         buffer.open(call.watches(), query, events.showsPrevious(), stream))));
   }
 
-  private static void head(Call call) {
+  private static void head(HttpCall call) {
     call.exchange().setStatusCode(200);
     call.header(Headers.CONTENT_TYPE, "text/event-stream");
     call.header(Headers.CACHE_CONTROL, "no-store");
@@ -99,7 +99,7 @@ final class EventStream implements Watcher {
 
   private void send(WatchSignal signal, @Nullable ResumeToken after) {
     if (signal instanceof WatchSignal.Ended ended && !started) {
-      onIoThread(() -> call.guard(() -> call.fail(RequestFault.of(Problems.of(ended)))));
+      onIoThread(() -> call.guard(() -> call.fail(RequestException.of(Problems.of(ended)))));
       return;
     }
     started = true;

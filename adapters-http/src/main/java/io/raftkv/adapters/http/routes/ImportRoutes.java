@@ -2,19 +2,19 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.call.Rule;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.Admission;
+import io.raftkv.application.edge.StatusFilter;
 import io.raftkv.application.edge.UseCases;
-import io.raftkv.application.edge.VisibleFigures;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
@@ -41,11 +41,11 @@ final class ImportRoutes {
   private static final int SHARD_BATCH_BYTES = 512 << 10;
 
   private final UseCases useCases;
-  private final Operations operations;
+  private final OperationParser operations;
 
   ImportRoutes(UseCases useCases) {
     this.useCases = useCases;
-    this.operations = new Operations(useCases.deadlines());
+    this.operations = new OperationParser(useCases.deadlines());
   }
 
   /** A limit for the memory of the caller's keys in the ranges, and its use, in bytes. */
@@ -59,7 +59,7 @@ final class ImportRoutes {
   }
 
   /** Returns how large a key and its value may be together because etcd's API takes them. */
-  private static int etcdBytes(Call call) {
+  private static int etcdBytes(HttpCall call) {
     HttpOptions options = call.options();
     int entryBytes = Math.max(SHARD_BATCH_BYTES, options.maxRequestBytes()) + SHARD_BATCH_BYTES;
     return call.admission().tenancy().map().live().isEmpty()
@@ -67,14 +67,14 @@ final class ImportRoutes {
         : Math.min(options.etcdRequestBytes(), entryBytes - FRAME_BYTES - rootBytes(call));
   }
 
-  private static int rootBytes(Call call) {
+  private static int rootBytes(HttpCall call) {
     Key root = call.admission().caller().root();
     return root == null ? 0 : root.size();
   }
 
-  private void write(Call call) {
+  private void write(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
-    RequestId id = Requests.id(call);
+    RequestId id = RequestParser.id(call);
     HttpOptions options = call.options();
     int decodedBytes = Math.max(options.maxRequestBytes() + options.maxKeyBytes(), etcdBytes(call));
     call.body(
@@ -90,7 +90,7 @@ final class ImportRoutes {
                             KeyRoutes.applied(call, reply, outcome -> answer(call, outcome)))));
   }
 
-  private static void answer(Call call, Outcome outcome) {
+  private static void answer(HttpCall call, Outcome outcome) {
     if (!(outcome instanceof Outcome.BatchApplied applied)) {
       throw KeyRoutes.unexpected(outcome);
     }
@@ -98,25 +98,26 @@ final class ImportRoutes {
     call.empty(204);
   }
 
-  private Command.Change change(Call call, JsonNode body) {
+  private Command.Change change(HttpCall call, JsonNode body) {
     int keyBytes = call.options().maxKeyBytes();
     Key key =
-        Requests.key(
-            Requests.eitherBytes(body, "key", "key_base64"), Math.max(keyBytes, etcdBytes(call)));
-    String name = Requests.text(body, "op");
+        RequestParser.key(
+            RequestParser.eitherBytes(body, "key", "key_base64"),
+            Math.max(keyBytes, etcdBytes(call)));
+    String name = RequestParser.text(body, "op");
     if ("delete".equals(name)) {
-      Requests.refuseUnknown(body, Operations.KEY_FIELDS);
+      RequestParser.refuseUnknown(body, OperationParser.KEY_FIELDS);
       return new Command.Delete(key, Precondition.NONE);
     }
     if (!"put".equals(name)) {
-      throw RequestFault.badRequest("invalid_request", "op is put or delete");
+      throw RequestException.badRequest("invalid_request", "op is put or delete");
     }
-    Requests.refuseUnknown(body, Operations.PUT_FIELDS);
+    RequestParser.refuseUnknown(body, OperationParser.PUT_FIELDS);
     Command.Put put = operations.put(key, body);
     int usual = key.size() <= keyBytes ? call.options().maxRequestBytes() : 0;
     int most = Math.max(usual, etcdBytes(call) - key.size());
     if (put.value().size() > most) {
-      throw new RequestFault(
+      throw new RequestException(
           413,
           "request_too_large",
           "the value is longer than " + most + " bytes; see performance.max_request_size");
@@ -124,13 +125,13 @@ final class ImportRoutes {
     return put;
   }
 
-  private void limits(Call call) {
+  private void limits(HttpCall call) {
     call.await(
         useCases.cluster().members(),
         members -> call.json(200, json -> writeLimits(json, call, members)));
   }
 
-  private void writeLimits(JsonGenerator json, Call call, List<Cluster.Member> members)
+  private void writeLimits(JsonGenerator json, HttpCall call, List<Cluster.Member> members)
       throws IOException {
     json.writeNumberField("max_request_size", call.options().maxRequestBytes());
     json.writeNumberField("max_key_size", call.options().maxKeyBytes());
@@ -155,7 +156,7 @@ final class ImportRoutes {
     ShardMap map = caller.tenancy().map();
     Shard home = caller.tenancy().ownShard();
     if (caller.tenancy().isTenant()) {
-      VisibleFigures.Memory memory = caller.figures().memory(own, useCases.shards());
+      StatusFilter.Memory memory = caller.figures().memory(own, useCases.shards());
       List<KeyRange> all = List.of(KeyRange.ALL);
       return List.of(
           home != null && map.quotaOf(home) > 0

@@ -1,13 +1,13 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.PercentDecoding;
-import io.raftkv.adapters.http.message.RequestFault;
-import io.raftkv.application.api.AnswerSizes;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.ResponseSizes;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.duration.GoDuration;
 import io.raftkv.domain.command.Command;
@@ -36,8 +36,8 @@ final class KeyDetailRoutes {
     this.deadlines = deadlines;
   }
 
-  void ttl(Call call) {
-    Key key = Requests.key(call);
+  void ttl(HttpCall call) {
+    Key key = RequestParser.key(call);
     call.await(
         KeyRoutes.read(call, key),
         reply -> {
@@ -48,7 +48,7 @@ final class KeyDetailRoutes {
         });
   }
 
-  private void ttl(Call call, Key key, VersionedValue found) {
+  private void ttl(HttpCall call, Key key, VersionedValue found) {
     if (!found.hasDeadline()) {
       noTtl(
           call,
@@ -70,7 +70,8 @@ final class KeyDetailRoutes {
         });
   }
 
-  private static void noTtl(Call call, Key key, String message, @Nullable VersionedValue found) {
+  private static void noTtl(
+      HttpCall call, Key key, String message, @Nullable VersionedValue found) {
     call.json(
         200,
         json -> {
@@ -87,7 +88,7 @@ final class KeyDetailRoutes {
    * Sets the time to live. The sender of a body probably means to write the key a/b/ttl, and not to
    * let a/b expire. A key without plain slashes ignores the body, which older clients may send.
    */
-  void putTtl(Call call) {
+  void putTtl(HttpCall call) {
     if (!KeyRoutes.hasPlainSlash(call)) {
       setTtl(call);
       return;
@@ -95,7 +96,7 @@ final class KeyDetailRoutes {
     call.body(
         body -> {
           if (body.length > 0) {
-            throw RequestFault.badRequest(
+            throw RequestException.badRequest(
                 "invalid_request",
                 "this path sets a time to live, and takes no body" + call.route().endingHint());
           }
@@ -103,23 +104,23 @@ final class KeyDetailRoutes {
         });
   }
 
-  private static void setTtl(Call call) {
+  private static void setTtl(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
-    RequestId id = Requests.id(call);
-    Key key = Requests.key(call);
+    RequestId id = RequestParser.id(call);
+    Key key = RequestParser.key(call);
     if (call.query().get("ttl") == null) {
-      throw Requests.invalidTtl().adding(call.route().endingHint());
+      throw RequestParser.invalidTtl().adding(call.route().endingHint());
     }
     Duration ttl =
         GoDuration.parse(call.query().text("ttl"))
             .filter(parsed -> !parsed.isNegative())
-            .orElseThrow(Requests::invalidTtl);
+            .orElseThrow(RequestParser::invalidTtl);
     call.await(
         call.store().setTimeToLive(key, ttl.isZero() ? null : ttl, id),
         reply -> KeyRoutes.applied(call, reply, outcome -> ttlSet(call, key, ttl, outcome)));
   }
 
-  private static void ttlSet(Call call, Key key, Duration ttl, Outcome outcome) {
+  private static void ttlSet(HttpCall call, Key key, Duration ttl, Outcome outcome) {
     switch (outcome) {
       case Outcome.DeadlineSet _ when ttl.isZero() ->
           noTtl(call, key, "TTL removed successfully", null);
@@ -136,17 +137,17 @@ final class KeyDetailRoutes {
     }
   }
 
-  void version(Call call) {
-    Key key = Requests.key(call);
+  void version(HttpCall call) {
+    Key key = RequestParser.key(call);
     call.await(
         call.reservation()
-            .read(() -> KeyRoutes.read(call, key), reply -> 2 * AnswerSizes.of(reply)),
+            .read(() -> KeyRoutes.read(call, key), reply -> 2 * ResponseSizes.of(reply)),
         granted -> {
           VersionedValue found = KeyRoutes.found(call, LongResponses.granted(granted));
           if (found == null) {
             return;
           }
-          if (found.value().size() >= Call.WORKER_BYTES) {
+          if (found.value().size() >= HttpCall.WORKER_BYTES) {
             call.onWorker(() -> version(call, key, found));
           } else {
             version(call, key, found);
@@ -154,7 +155,7 @@ final class KeyDetailRoutes {
         });
   }
 
-  private static void version(Call call, Key key, VersionedValue found) {
+  private static void version(HttpCall call, Key key, VersionedValue found) {
     byte[] bytes = found.value().toByteArray();
     String text = PercentDecoding.utf8(bytes);
     String name = key.utf8();
@@ -175,33 +176,33 @@ final class KeyDetailRoutes {
         });
   }
 
-  void compareAndSet(Call call) {
+  void compareAndSet(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
-    RequestId id = Requests.id(call);
-    Key key = Requests.key(call);
+    RequestId id = RequestParser.id(call);
+    Key key = RequestParser.key(call);
     parseBody(call, body -> compareAndSet(call, key, body, id));
   }
 
   /** Receives and parses a JSON body, then continues with it. Parses a long body on a worker. */
-  static void parseBody(Call call, Consumer<JsonNode> then) {
+  static void parseBody(HttpCall call, Consumer<JsonNode> then) {
     call.body(bytes -> parseBody(call, bytes, then));
   }
 
   /** Parses a body that has been received, then continues with it. */
-  static void parseBody(Call call, byte[] bytes, Consumer<JsonNode> then) {
-    Requests.refuseEncoded(call);
-    if (bytes.length >= Call.WORKER_BYTES) {
+  static void parseBody(HttpCall call, byte[] bytes, Consumer<JsonNode> then) {
+    RequestParser.refuseEncoded(call);
+    if (bytes.length >= HttpCall.WORKER_BYTES) {
       call.onWorker(() -> then.accept(Json.parseObject(bytes)));
     } else {
       then.accept(Json.parseObject(bytes));
     }
   }
 
-  private void compareAndSet(Call call, Key key, JsonNode body, @Nullable RequestId id) {
-    Requests.refuseUnknown(body, CAS_FIELDS);
-    long expected = Requests.number(body, "expected_version");
-    Value value = Requests.value(body, "new_value", "new_value_base64");
-    Duration ttl = Requests.timeToLive(Requests.text(body, "ttl"));
+  private void compareAndSet(HttpCall call, Key key, JsonNode body, @Nullable RequestId id) {
+    RequestParser.refuseUnknown(body, CAS_FIELDS);
+    long expected = RequestParser.number(body, "expected_version");
+    Value value = RequestParser.value(body, "new_value", "new_value_base64");
+    Duration ttl = RequestParser.timeToLive(RequestParser.text(body, "ttl"));
     Precondition precondition =
         expected == 0 ? new Precondition.Absent() : new Precondition.VersionIs(expected);
     call.await(
@@ -209,7 +210,7 @@ final class KeyDetailRoutes {
         reply -> compared(call, reply));
   }
 
-  private static void compared(Call call, WriteReply reply) {
+  private static void compared(HttpCall call, WriteReply reply) {
     if (reply instanceof WriteReply.Applied(Outcome.PreconditionFailed failed)) {
       call.json(
           409,

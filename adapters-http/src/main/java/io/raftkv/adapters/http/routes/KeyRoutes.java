@@ -1,15 +1,15 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.message.RequestLine;
-import io.raftkv.application.api.AnswerSizes;
-import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
+import io.raftkv.application.api.ResponseSizes;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.problem.Problems;
 import io.raftkv.domain.command.Command;
@@ -34,16 +34,16 @@ final class KeyRoutes {
   private static final HttpString LEADER = new HttpString("X-Raft-Leader");
   private static final HttpString STATE = new HttpString("X-Raft-State");
 
-  private final NodeInspection node;
+  private final NodeStatusProvider node;
 
-  KeyRoutes(NodeInspection node) {
+  KeyRoutes(NodeStatusProvider node) {
     this.node = node;
   }
 
-  void put(Call call) {
-    RequestId id = Requests.id(call);
-    Key key = Requests.key(call);
-    Duration ttl = Requests.timeToLive(call.query().get("ttl"));
+  void put(HttpCall call) {
+    RequestId id = RequestParser.id(call);
+    Key key = RequestParser.key(call);
+    Duration ttl = RequestParser.timeToLive(call.query().get("ttl"));
     long lease = LeaseId.parseOptional(call.query().get("lease"));
     Precondition precondition = Preconditions.ofPut(call.requestHeaders());
     call.body(
@@ -55,7 +55,7 @@ final class KeyRoutes {
 
   /** Writes a key. Its time to live begins now. */
   static CompletableFuture<WriteReply> put(
-      Call call,
+      HttpCall call,
       Key key,
       Value value,
       @Nullable Duration ttl,
@@ -66,7 +66,7 @@ final class KeyRoutes {
     return call.store().put(new Command.Put(key, value, deadline, precondition, lease), id);
   }
 
-  private static void written(Call call, Outcome outcome) {
+  private static void written(HttpCall call, Outcome outcome) {
     if (!(outcome instanceof Outcome.Written(long revision, long version))) {
       throw unexpected(outcome);
     }
@@ -75,27 +75,27 @@ final class KeyRoutes {
     call.empty(201);
   }
 
-  void delete(Call call) {
-    RequestId id = Requests.id(call);
-    Key key = Requests.key(call);
+  void delete(HttpCall call) {
+    RequestId id = RequestParser.id(call);
+    Key key = RequestParser.key(call);
     Precondition precondition = Preconditions.ofDelete(call.requestHeaders());
     call.await(
         call.store().delete(key, precondition, id),
         reply -> applied(call, reply, outcome -> deleted(call, outcome)));
   }
 
-  private static void deleted(Call call, Outcome outcome) {
+  private static void deleted(HttpCall call, Outcome outcome) {
     if (!(outcome instanceof Outcome.Deleted)) {
       throw unexpected(outcome);
     }
     call.empty(204);
   }
 
-  void get(Call call) {
-    Key key = Requests.key(call);
+  void get(HttpCall call) {
+    Key key = RequestParser.key(call);
     Preconditions.OfGet conditions = Preconditions.ofGet(call.requestHeaders());
     call.await(
-        call.reservation().read(() -> read(call, key), AnswerSizes::of),
+        call.reservation().read(() -> read(call, key), ResponseSizes::of),
         granted -> {
           ReadReply reply = LongResponses.granted(granted);
           NodeStatus status = node.status();
@@ -110,7 +110,7 @@ final class KeyRoutes {
         });
   }
 
-  private static void value(Call call, VersionedValue found, Preconditions.OfGet conditions) {
+  private static void value(HttpCall call, VersionedValue found, Preconditions.OfGet conditions) {
     call.header(Headers.ETAG, tag(found.modRevision()));
     call.header(VERSION, Long.toString(found.version()));
     if (found.lease() != Command.NO_LEASE) {
@@ -118,25 +118,25 @@ final class KeyRoutes {
     }
     if (!conditions.allows(found.modRevision())) {
       Outcome failed = new Outcome.PreconditionFailed(0, found.version(), found.modRevision());
-      call.fail(RequestFault.of(Problems.of(new WriteReply.Applied(failed))));
+      call.fail(RequestException.of(Problems.of(new WriteReply.Applied(failed))));
     } else if (conditions.isKnown(found.modRevision())) {
       call.empty(304);
     } else {
-      call.send(200, Call.BYTES, found.value().asReadOnlyBuffer());
+      call.send(200, HttpCall.BYTES, found.value().asReadOnlyBuffer());
     }
   }
 
   /** Reads the key with the request's consistency, at its revision if it names one. */
-  static CompletableFuture<ReadReply> read(Call call, Key key) {
-    ReadConsistency consistency = Requests.consistency(call.query());
-    long revision = Requests.revision(call.query());
+  static CompletableFuture<ReadReply> read(HttpCall call, Key key) {
+    ReadConsistency consistency = RequestParser.consistency(call.query());
+    long revision = RequestParser.revision(call.query());
     return revision == 0
         ? call.store().get(key, consistency)
         : call.store().getAt(key, revision, consistency);
   }
 
   /** Returns the value that was read, or null if the call has been answered with an error. */
-  static @Nullable VersionedValue found(Call call, ReadReply reply) {
+  static @Nullable VersionedValue found(HttpCall call, ReadReply reply) {
     switch (reply) {
       case ReadReply.Found(VersionedValue versioned, long storeRevision) -> {
         call.header(REVISION, Long.toString(storeRevision));
@@ -146,24 +146,24 @@ final class KeyRoutes {
         call.header(REVISION, Long.toString(storeRevision));
         call.fail(notFound(call));
       }
-      case ReadFailure failure -> call.fail(RequestFault.of(Problems.of(failure)));
+      case ReadFailure failure -> call.fail(RequestException.of(Problems.of(failure)));
     }
     return null;
   }
 
   /** Returns the error for a missing key. A path like /keys/a/b/ttl may have meant another key. */
-  static RequestFault notFound(Call call) {
-    RequestFault fault = RequestFault.of(Problems.keyNotFound());
+  static RequestException notFound(HttpCall call) {
+    RequestException fault = RequestException.of(Problems.keyNotFound());
     return hasPlainSlash(call) ? fault.adding(call.route().endingHint()) : fault;
   }
 
   /** Returns whether the key has a plain slash, in a path like /keys/{key}/ttl. */
-  static boolean hasPlainSlash(Call call) {
+  static boolean hasPlainSlash(HttpCall call) {
     return RequestLine.path(call.exchange()).chars().filter(c -> c == '/').count() > 3;
   }
 
   /** Answers with the error of a failed write, or continues with the outcome. */
-  static void applied(Call call, WriteReply reply, Consumer<Outcome> then) {
+  static void applied(HttpCall call, WriteReply reply, Consumer<Outcome> then) {
     if (reply instanceof WriteReply.Applied(Outcome outcome) && !isFailure(outcome)) {
       then.accept(outcome);
       return;
@@ -172,7 +172,7 @@ final class KeyRoutes {
         && failed.currentRevision() > 0) {
       call.header(Headers.ETAG, tag(failed.currentRevision()));
     }
-    call.fail(RequestFault.of(Problems.of(reply)));
+    call.fail(RequestException.of(Problems.of(reply)));
   }
 
   /** Returns whether the outcome is a failure that all kinds of writes share. */

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.domain.command.Command;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
@@ -17,12 +17,12 @@ final class LeaseId {
   /**
    * Parses the id of a lease.
    *
-   * @throws RequestFault 400 {@code invalid_lease}
+   * @throws RequestException 400 {@code invalid_lease}
    */
   static long parse(String text) {
     long id = number(text);
     if (id <= 0) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_lease",
           "the id of a lease has up to 16 hexadecimal digits, and is between 1 and"
               + " 7fffffffffffffff; POST /leases returns it");
@@ -37,12 +37,12 @@ final class LeaseId {
 
   /** Returns the lease in the field {@code lease}, or {@link Command#NO_LEASE} if it is missing. */
   static long of(JsonNode object) {
-    return parseOptional(Requests.text(object, "lease"));
+    return parseOptional(RequestParser.text(object, "lease"));
   }
 
   /** Returns the lease to compare a key's lease with; the text 0 stands for no lease. */
   static long compared(JsonNode comparison) {
-    String text = Requests.text(comparison, "lease");
+    String text = RequestParser.text(comparison, "lease");
     return text != null && text.matches("0{1,16}")
         ? Command.NO_LEASE
         : parse(text == null ? "" : text);

@@ -2,12 +2,12 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.PercentDecoding;
 import io.raftkv.adapters.http.message.Query;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.LeaseReply;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.WriteReply;
@@ -33,12 +33,12 @@ final class LeaseRoutes {
 
   private LeaseRoutes() {}
 
-  static void grant(Call call) {
-    AccountAnswers.refuseConditions(call);
+  static void grant(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, BODY_FIELDS);
+          RequestParser.refuseUnknown(body, BODY_FIELDS);
           await(
               call,
               call.store().leases().grant(timeToLive(body), id(body)),
@@ -47,9 +47,9 @@ final class LeaseRoutes {
   }
 
   private static Duration timeToLive(JsonNode body) {
-    Duration given = Requests.timeToLive(Requests.text(body, "ttl"));
+    Duration given = RequestParser.timeToLive(RequestParser.text(body, "ttl"));
     if (given == null) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_ttl",
           "ttl is missing; it is a duration such as 30s, and renewals start it anew");
     }
@@ -57,25 +57,25 @@ final class LeaseRoutes {
   }
 
   private static long id(JsonNode body) {
-    String text = Requests.text(body, "id");
+    String text = RequestParser.text(body, "id");
     return text == null ? Leases.ANY_ID : LeaseId.parse(text);
   }
 
-  private static long id(Call call) {
+  private static long id(HttpCall call) {
     String text = PercentDecoding.utf8(call.rawKey());
     return LeaseId.parse(text == null ? "" : text);
   }
 
-  static void renew(Call call) {
-    AccountAnswers.refuseConditions(call);
+  static void renew(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     await(
         call,
         call.store().leases().renew(id(call)),
         lease -> call.json(200, json -> write(json, lease)));
   }
 
-  static void revoke(Call call) {
-    AccountAnswers.refuseConditions(call);
+  static void revoke(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     await(
         call,
         call.store().leases().revoke(id(call)),
@@ -90,7 +90,7 @@ final class LeaseRoutes {
                 }));
   }
 
-  static void get(Call call) {
+  static void get(HttpCall call) {
     long id = id(call);
     int keysAtMost = keysAtMost(call.query());
     call.onWorker(
@@ -105,7 +105,7 @@ final class LeaseRoutes {
     return query.text("keys").matches("[+-]?0+") ? 0 : ListRoute.limit(query, "keys");
   }
 
-  private static void show(Call call, Leases.Shown shown) {
+  private static void show(HttpCall call, Leases.LeaseDetails shown) {
     List<String> names = new ArrayList<>();
     long bytes = LEASE_BYTES;
     for (Key key : shown.keys()) {
@@ -131,7 +131,7 @@ final class LeaseRoutes {
         });
   }
 
-  static void list(Call call) {
+  static void list(HttpCall call) {
     Query query = call.query();
     int limit = ListRoute.limit(query, "limit");
     long after = after(query.text("cursor"));
@@ -149,12 +149,12 @@ final class LeaseRoutes {
     }
     try {
       return LeaseId.parse(cursor);
-    } catch (RequestFault _) {
-      throw RequestFault.of(Problems.invalidCursor());
+    } catch (RequestException _) {
+      throw RequestException.of(Problems.invalidCursor());
     }
   }
 
-  private static void list(Call call, Leases.Page page, int limit) {
+  private static void list(HttpCall call, Leases.Page page, int limit) {
     LongResponses.json(
         call,
         LEASE_BYTES * (1 + page.leases().size()),
@@ -184,14 +184,14 @@ final class LeaseRoutes {
   }
 
   private static <T> void await(
-      Call call, CompletableFuture<LeaseReply<T>> future, Consumer<T> then) {
+      HttpCall call, CompletableFuture<LeaseReply<T>> future, Consumer<T> then) {
     call.await(future, reply -> answer(call, reply, then));
   }
 
-  private static <T> void answer(Call call, LeaseReply<T> reply, Consumer<T> then) {
+  private static <T> void answer(HttpCall call, LeaseReply<T> reply, Consumer<T> then) {
     switch (reply) {
       case LeaseReply.Done<T>(T result) -> then.accept(result);
-      case LeaseReply.Failed<T>(WriteReply why) -> call.fail(RequestFault.of(Problems.of(why)));
+      case LeaseReply.Failed<T>(WriteReply why) -> call.fail(RequestException.of(Problems.of(why)));
     }
   }
 }

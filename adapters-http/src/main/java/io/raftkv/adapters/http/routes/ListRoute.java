@@ -1,11 +1,11 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
 import io.raftkv.adapters.http.message.Query;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
@@ -58,7 +58,7 @@ final class ListRoute {
     this.deadlines = deadlines;
   }
 
-  void get(Call call) {
+  void get(HttpCall call) {
     Query query = call.query();
     boolean reverse = query.flag("reverse");
     boolean values = query.flag("values");
@@ -69,14 +69,14 @@ final class ListRoute {
     PageQuery page =
         new PageQuery(
             List.of(last == null ? range : folders(query).after(last, range, reverse)),
-            Requests.revision(query),
+            RequestParser.revision(query),
             reverse,
             limit,
             values || byFolder ? PAGE_BYTES_MAX : Long.MAX_VALUE,
-            Requests.consistency(query),
+            RequestParser.consistency(query),
             query.flag("count"));
     if (byFolder && page.revision() > 0 && !call.watches().isInOneShard(range)) {
-      throw new RequestFault(
+      throw new RequestException(
           409,
           "several_shards",
           "these folders are in several shards, which count their own revisions; leave out"
@@ -95,7 +95,8 @@ final class ListRoute {
                 granted -> {
                   switch (LongResponses.granted(granted)) {
                     case PageReply.Page found -> answer(call, page, cut(call, found, values));
-                    case ReadFailure failure -> call.fail(RequestFault.of(Problems.of(failure)));
+                    case ReadFailure failure ->
+                        call.fail(RequestException.of(Problems.of(failure)));
                   }
                 }));
   }
@@ -104,7 +105,8 @@ final class ListRoute {
     return new Folders(query.text("prefix"), query.text("delimiter"));
   }
 
-  private static CompletableFuture<PageReply> scanFolders(Call call, PageQuery page, KeyRange all) {
+  private static CompletableFuture<PageReply> scanFolders(
+      HttpCall call, PageQuery page, KeyRange all) {
     boolean values = call.query().flag("values");
     return new FolderScan(
             call.store(), folders(call.query()), page, values, call.watches().isInOneShard(all))
@@ -121,7 +123,7 @@ final class ListRoute {
       return LIMIT_DEFAULT;
     }
     if (!NUMBER.matcher(text).matches()) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_limit", name + " is a number, at most " + LIMIT_MAX + "; 0 is as many");
     }
     return limit(text.length() > LONG_DIGITS ? LIMIT_MAX : Long.parseLong(text));
@@ -152,7 +154,7 @@ final class ListRoute {
     }
     Key last = ListCursor.parse(cursor, reverse);
     if (last == null) {
-      throw RequestFault.of(Problems.invalidCursor());
+      throw RequestException.of(Problems.invalidCursor());
     }
     return last;
   }
@@ -163,7 +165,7 @@ final class ListRoute {
   static byte[] bound(Query query, String name, int maxKeyBytes) {
     byte[] bytes = query.text(name).getBytes(StandardCharsets.UTF_8);
     if (bytes.length > maxKeyBytes) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "key_too_large", name + " is longer than any key: " + maxKeyBytes + " bytes at most");
     }
     return bytes;
@@ -178,7 +180,7 @@ final class ListRoute {
   private record Cut(
       PageReply.Page page, List<String> names, boolean values, boolean hasMore, long bytes) {}
 
-  private static Cut cut(Call call, PageReply.Page page, boolean values) {
+  private static Cut cut(HttpCall call, PageReply.Page page, boolean values) {
     long bytes = FRAME_BYTES + Json.printedBytes(call.query().text("prefix"));
     bytes += Json.printedBytes(call.query().text("start"));
     bytes += Json.printedBytes(call.query().text("end"));
@@ -206,7 +208,7 @@ final class ListRoute {
     return valueBytes < 0 ? key : key + EntryJson.printedBytes(name, valueBytes);
   }
 
-  private void answer(Call call, PageQuery query, Cut cut) {
+  private void answer(HttpCall call, PageQuery query, Cut cut) {
     call.header(KeyRoutes.REVISION, Long.toString(cut.page().storeRevision()));
     LongResponses.json(
         call,

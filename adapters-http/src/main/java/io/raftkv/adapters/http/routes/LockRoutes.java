@@ -2,11 +2,11 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
-import io.raftkv.adapters.http.call.Departure;
+import io.raftkv.adapters.http.call.DisconnectWatcher;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.LockReply;
 import io.raftkv.application.api.Locks;
@@ -41,16 +41,16 @@ final class LockRoutes {
 
   private LockRoutes() {}
 
-  static void acquire(Call call) {
-    AccountAnswers.refuseConditions(call);
-    Key name = Requests.key(call);
+  static void acquire(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    Key name = RequestParser.key(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, ACQUIRE_FIELDS);
+          RequestParser.refuseUnknown(body, ACQUIRE_FIELDS);
           Locks.Pending<Locks.Acquired> request =
               call.admission().locks().acquire(request(name, body));
-          Departure.await(
+          DisconnectWatcher.await(
               call,
               request.reply(),
               request::cancel,
@@ -64,28 +64,28 @@ final class LockRoutes {
 
   private static Locks.Request request(Key name, JsonNode body) {
     long lease = LeaseId.of(body);
-    Duration timeToLive = Requests.timeToLive(Requests.text(body, "ttl"));
+    Duration timeToLive = RequestParser.timeToLive(RequestParser.text(body, "ttl"));
     if ((lease == Leases.ANY_ID) == (timeToLive == null)) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_request",
           "give one of ttl, for a new lease, and lease, for one that you renew already");
     }
     JsonNode keepsPlace = body.path("keep_place");
     if (!keepsPlace.isMissingNode() && !keepsPlace.isBoolean()) {
-      throw RequestFault.badRequest("invalid_request", "keep_place must be true or false");
+      throw RequestException.badRequest("invalid_request", "keep_place must be true or false");
     }
     return new Locks.Request(
         name,
         lease,
         timeToLive == null ? Duration.ZERO : timeToLive,
         value(body),
-        patience(Requests.text(body, "wait")),
+        patience(RequestParser.text(body, "wait")),
         keepsPlace.asBoolean());
   }
 
   private static Value value(JsonNode body) {
     return body.has("value") || body.has("value_base64")
-        ? Requests.value(body, "value", "value_base64")
+        ? RequestParser.value(body, "value", "value_base64")
         : Value.EMPTY;
   }
 
@@ -96,12 +96,12 @@ final class LockRoutes {
             .filter(time -> !time.isNegative())
             .orElseThrow(
                 () ->
-                    RequestFault.badRequest(
+                    RequestException.badRequest(
                         "invalid_wait", "wait is a duration such as 10s, or 0s to not wait"));
   }
 
-  static void release(Call call) {
-    AccountAnswers.refuseConditions(call);
+  static void release(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     String token = call.query().get("token");
     if (token != null && !token.matches("[1-9][0-9]{0,17}")) {
       throw badToken();
@@ -110,7 +110,7 @@ final class LockRoutes {
         call.admission()
             .locks()
             .release(
-                Requests.key(call),
+                RequestParser.key(call),
                 LeaseId.parse(call.query().text("lease")),
                 token == null ? Locks.ANY_TOKEN : Long.parseLong(token)),
         reply ->
@@ -120,57 +120,58 @@ final class LockRoutes {
                 existed -> call.json(200, json -> json.writeBooleanField("released", existed))));
   }
 
-  private static RequestFault badToken() {
-    return RequestFault.badRequest(
+  private static RequestException badToken() {
+    return RequestException.badRequest(
         "invalid_request", "token is the positive number in the answer that acquired the lock");
   }
 
-  static void proclaim(Call call) {
-    AccountAnswers.refuseConditions(call);
-    Key name = Requests.key(call);
+  static void proclaim(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    Key name = RequestParser.key(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, PROCLAIM_FIELDS);
-          long lease = LeaseId.parse(String.valueOf(Requests.text(body, "lease")));
-          long token = body.has("token") ? Requests.number(body, "token") : Locks.ANY_TOKEN;
+          RequestParser.refuseUnknown(body, PROCLAIM_FIELDS);
+          long lease = LeaseId.parse(String.valueOf(RequestParser.text(body, "lease")));
+          long token = body.has("token") ? RequestParser.number(body, "token") : Locks.ANY_TOKEN;
           if (body.has("token") && token == Locks.ANY_TOKEN) {
             throw badToken();
           }
-          Value value = Requests.value(body, "value", "value_base64");
+          Value value = RequestParser.value(body, "value", "value_base64");
           call.await(
               call.admission().locks().proclaim(name, lease, token, value),
               reply -> answer(call, reply, holder -> call.json(200, json -> write(json, holder))));
         });
   }
 
-  static void show(Call call) {
-    Key name = Requests.key(call);
+  static void show(HttpCall call) {
+    Key name = RequestParser.key(call);
     String seen = call.query().get("seen");
     Duration patience = patience(call.query().get("wait"));
     if (seen != null && !seen.matches("[0-9]{1,18}")) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_revision", "seen is the holder's revision, or 0 if there was no holder");
     }
     if (seen == null && patience.isPositive()) {
-      throw RequestFault.badRequest("invalid_request", "wait needs seen, the holder's revision");
+      throw RequestException.badRequest(
+          "invalid_request", "wait needs seen, the holder's revision");
     }
     Locks.Pending<Locks.Queue> request =
         call.admission()
             .locks()
             .awaitChange(name, seen == null ? -1 : Long.parseLong(seen), patience);
-    Departure.await(
+    DisconnectWatcher.await(
         call,
         request.reply(),
         request::cancel,
         reply -> answer(call, reply, queue -> show(call, name, queue)));
   }
 
-  private static void show(Call call, Key name, Locks.Queue queue) {
+  private static void show(HttpCall call, Key name, Locks.Queue queue) {
     LongResponses.json(call, printedBytes(name, queue), json -> write(json, name, queue));
   }
 
-  static void list(Call call) {
+  static void list(HttpCall call) {
     byte[] prefix = ListRoute.bound(call.query(), "prefix", call.options().maxKeyBytes());
     Key after = ListRoute.cursor(call.query(), false);
     int limit = ListRoute.limit(call.query(), "limit");
@@ -187,7 +188,7 @@ final class LockRoutes {
                 granted -> answer(call, LongResponses.granted(granted), page -> list(call, page))));
   }
 
-  private static void list(Call call, Locks.Listing page) {
+  private static void list(HttpCall call, Locks.Listing page) {
     LongResponses.json(
         call,
         printedBytes(page),
@@ -266,11 +267,11 @@ final class LockRoutes {
     json.writeBinaryField("value_base64", contender.value().toByteArray());
   }
 
-  private static <T> void answer(Call call, LockReply<T> reply, Consumer<T> then) {
+  private static <T> void answer(HttpCall call, LockReply<T> reply, Consumer<T> then) {
     if (reply instanceof LockReply.Done<T>(T result)) {
       then.accept(result);
     } else {
-      call.fail(RequestFault.of(LockProblems.of(reply)));
+      call.fail(RequestException.of(LockProblems.of(reply)));
     }
   }
 }

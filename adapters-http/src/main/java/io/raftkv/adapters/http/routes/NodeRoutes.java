@@ -1,17 +1,17 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.raftkv.adapters.http.call.Call;
-import io.raftkv.adapters.http.call.Gate;
+import io.raftkv.adapters.http.call.AuthHandler;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.console.ConsoleRoutes;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.StoreStatistics;
-import io.raftkv.application.edge.Entrance;
+import io.raftkv.application.edge.AdmissionControl;
 import io.raftkv.application.edge.UseCases;
 import io.undertow.util.Headers;
 import java.io.IOException;
@@ -26,8 +26,8 @@ final class NodeRoutes {
   /** The samples that have the label shard. Quotes within the value of a label are escaped. */
   private static final Pattern OF_ONE_SHARD = Pattern.compile("(?m)^.*[{,]shard=\".*\n");
 
-  private final Entrance entrance;
-  private final NodeInspection node;
+  private final AdmissionControl entrance;
+  private final NodeStatusProvider node;
   private final Cluster cluster;
   private final Shards shards;
   private final Supplier<String> metrics;
@@ -40,7 +40,7 @@ final class NodeRoutes {
     this.metrics = metrics;
   }
 
-  void root(Call call, Map<String, String> endpoints) {
+  void root(HttpCall call, Map<String, String> endpoints) {
     if (call.options().edge().console() && ConsoleRoutes.isPageRequest(call)) {
       ConsoleRoutes.redirectFromRoot(call);
       return;
@@ -63,9 +63,9 @@ final class NodeRoutes {
   }
 
   /** Answers the liveness check. It fails only for faults that a restart can repair. */
-  void health(Call call) {
+  void health(HttpCall call) {
     NodeStatus status = node.status();
-    NodeStatus.Ailment ailment = status.ailment();
+    NodeStatus.FatalCondition ailment = status.ailment();
     if (ailment != null) {
       refuse(call, status, ailment.code(), ailment.message());
       return;
@@ -79,7 +79,7 @@ final class NodeRoutes {
         });
   }
 
-  void ready(Call call) {
+  void ready(HttpCall call) {
     NodeStatus status = node.status();
     NodeStatus.NotReady notReady = status.notReady();
     if (notReady == null) {
@@ -110,7 +110,7 @@ final class NodeRoutes {
     }
   }
 
-  private static void refuse(Call call, NodeStatus status, String code, String message) {
+  private static void refuse(HttpCall call, NodeStatus status, String code, String message) {
     call.header(Headers.RETRY_AFTER, "1");
     call.json(
         503,
@@ -128,11 +128,11 @@ final class NodeRoutes {
     json.writeStringField("leader", leader == null ? "" : leader);
   }
 
-  void statistics(Call call) {
+  void statistics(HttpCall call) {
     call.await(call.admission().figures().statistics(node, shards), all -> statistics(call, all));
   }
 
-  private void statistics(Call call, StoreStatistics statistics) {
+  private void statistics(HttpCall call, StoreStatistics statistics) {
     StoreStatistics.Cache cache = statistics.cache();
     Leadership leadership = call.admission().figures().of(cluster.leadership());
     call.json(
@@ -195,10 +195,10 @@ final class NodeRoutes {
     json.writeStringField("leader_id", leader == null ? "" : leader);
   }
 
-  void metrics(Call call) {
+  void metrics(HttpCall call) {
     boolean showsShards =
         call.options().metricsAuth() // then the caller has been judged
-            || entrance.showsShardMetrics(Gate.credentials(call), call.origin());
+            || entrance.showsShardMetrics(AuthHandler.credentials(call), call.origin());
     call.onWorker(
         () -> {
           String all = metrics.get();

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -17,7 +17,7 @@ final class OpenApiRoute {
 
   private OpenApiRoute() {}
 
-  static void get(Call call) {
+  static void get(HttpCall call) {
     call.send(200, "application/json", ByteBuffer.wrap(Read.BYTES));
   }
 

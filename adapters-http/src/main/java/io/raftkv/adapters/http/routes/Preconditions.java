@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.domain.command.Precondition;
 import io.undertow.util.HeaderMap;
 import io.undertow.util.HeaderValues;
@@ -20,7 +20,7 @@ final class Preconditions {
   /**
    * Returns the precondition of a PUT.
    *
-   * @throws RequestFault 400 {@code invalid_precondition}
+   * @throws RequestException 400 {@code invalid_precondition}
    */
   static Precondition ofPut(HeaderMap headers) {
     HeaderValues noneMatch = headers.get(Headers.IF_NONE_MATCH);
@@ -39,7 +39,7 @@ final class Preconditions {
   /**
    * Returns the precondition of a DELETE.
    *
-   * @throws RequestFault 400 {@code invalid_precondition}
+   * @throws RequestException 400 {@code invalid_precondition}
    */
   static Precondition ofDelete(HeaderMap headers) {
     if (headers.contains(Headers.IF_NONE_MATCH)) {
@@ -63,7 +63,7 @@ final class Preconditions {
    * Refuses conditional headers where they are not supported: if they were ignored, the write would
    * be unconditional.
    *
-   * @throws RequestFault 400 {@code invalid_precondition}
+   * @throws RequestException 400 {@code invalid_precondition}
    */
   static void refuse(HeaderMap headers) {
     if (headers.contains(Headers.IF_MATCH) || headers.contains(Headers.IF_NONE_MATCH)) {
@@ -96,7 +96,7 @@ final class Preconditions {
   /**
    * Returns the conditions of a GET.
    *
-   * @throws RequestFault 400 {@code invalid_precondition}
+   * @throws RequestException 400 {@code invalid_precondition}
    */
   static OfGet ofGet(HeaderMap headers) {
     HeaderValues noneMatch = headers.get(Headers.IF_NONE_MATCH);
@@ -159,7 +159,7 @@ final class Preconditions {
     return revision;
   }
 
-  private static RequestFault invalid(String message) {
-    return RequestFault.badRequest("invalid_precondition", message);
+  private static RequestException invalid(String message) {
+    return RequestException.badRequest("invalid_precondition", message);
   }
 }

@@ -1,10 +1,10 @@
 package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Query;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
@@ -32,9 +32,9 @@ final class PrefixDeletionRoute {
     this.deadlines = deadlines;
   }
 
-  void delete(Call call) {
+  void delete(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
-    RequestId id = Requests.id(call);
+    RequestId id = RequestParser.id(call);
     boolean previous = call.query().flag("previous");
     RangeDeletion deletion =
         new RangeDeletion(
@@ -59,23 +59,23 @@ final class PrefixDeletionRoute {
     byte[] prefix = ListRoute.bound(query, "prefix", maxKeyBytes);
     boolean all = query.flag("all");
     if (prefix.length == 0 && !all) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_prefix",
           "prefix is missing or empty, which means all keys; to delete them all, send all=true");
     }
     return KeyRange.prefix(prefix);
   }
 
-  private void answer(Call call, RangeDeletionReply reply, boolean previous) {
+  private void answer(HttpCall call, RangeDeletionReply reply, boolean previous) {
     switch (reply) {
       case RangeDeletionReply.Done done when previous ->
           call.onWorker(() -> answerWithPrevious(call, done));
       case RangeDeletionReply.Done done -> call.json(200, json -> write(json, done));
-      case RangeDeletionReply.Stopped stopped -> call.fail(RequestFault.of(problem(stopped)));
+      case RangeDeletionReply.Stopped stopped -> call.fail(RequestException.of(problem(stopped)));
     }
   }
 
-  private void answerWithPrevious(Call call, RangeDeletionReply.Done done) {
+  private void answerWithPrevious(HttpCall call, RangeDeletionReply.Done done) {
     LongResponses.json(
         call,
         printedBytes(done),

@@ -2,13 +2,13 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import java.io.IOException;
 
-/** Parses and writes ranges of keys as JSON. Parsing throws {@link RequestFault} 400. */
+/** Parses and writes ranges of keys as JSON. Parsing throws {@link RequestException} 400. */
 final class Ranges {
   private Ranges() {}
 
@@ -22,29 +22,29 @@ final class Ranges {
   }
 
   /** Returns the fault of a request that uses this word and is not an ordered transaction. */
-  static RequestFault unordered(String word) {
-    return RequestFault.badRequest(
+  static RequestException unordered(String word) {
+    return RequestException.badRequest(
         "invalid_request",
         word + " is for ordered transactions: add \"ordered\":true to the request, beside then");
   }
 
   /** Returns the range that {@code key}, {@code prefix}, or {@code from} and {@code to} name. */
-  static KeyRange ofKeys(Call call, JsonNode object) {
-    if (!Operations.hasKey(object)) {
+  static KeyRange ofKeys(HttpCall call, JsonNode object) {
+    if (!OperationParser.hasKey(object)) {
       return of(call, object, "key, ");
     }
     if (object.has("prefix") || isInterval(object)) {
       throw choice("key, ");
     }
-    return KeyRange.of(Operations.key(call, object));
+    return KeyRange.of(OperationParser.key(call, object));
   }
 
   /** Returns the range that {@code prefix}, or {@code from} and {@code to}, name. */
-  static KeyRange of(Call call, JsonNode object) {
+  static KeyRange of(HttpCall call, JsonNode object) {
     return of(call, object, "");
   }
 
-  private static KeyRange of(Call call, JsonNode object, String otherChoice) {
+  private static KeyRange of(HttpCall call, JsonNode object, String otherChoice) {
     if (object.has("prefix") == isInterval(object)) {
       throw choice(otherChoice);
     }
@@ -61,7 +61,7 @@ final class Ranges {
       range = range.to(Key.wrap(to), false);
     }
     if (range.isEmpty()) {
-      throw RequestFault.badRequest("invalid_request", "from must come before to");
+      throw RequestException.badRequest("invalid_request", "from must come before to");
     }
     return range;
   }
@@ -70,8 +70,8 @@ final class Ranges {
     return object.has("from") || object.has("to");
   }
 
-  private static RequestFault choice(String otherChoice) {
-    return RequestFault.badRequest(
+  private static RequestException choice(String otherChoice) {
+    return RequestException.badRequest(
         "invalid_request", "give one of " + otherChoice + "prefix, and from with to");
   }
 
@@ -91,12 +91,12 @@ final class Ranges {
   }
 
   /** Returns the bytes of a text with which keys are compared; none if it is missing. */
-  private static byte[] bound(Call call, JsonNode object, String name) {
-    String text = Requests.text(object, name);
-    byte[] bytes = Requests.bytes(text == null ? "" : text, name);
+  private static byte[] bound(HttpCall call, JsonNode object, String name) {
+    String text = RequestParser.text(object, name);
+    byte[] bytes = RequestParser.bytes(text == null ? "" : text, name);
     int most = call.options().maxKeyBytes();
     if (bytes.length > most) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "key_too_large", name + " is longer than any key: " + most + " bytes at most");
     }
     return bytes;

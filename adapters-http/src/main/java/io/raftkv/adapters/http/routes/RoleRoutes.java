@@ -2,10 +2,10 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.PercentDecoding;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.AccountReply;
 import io.raftkv.application.api.Roles;
 import io.raftkv.application.problem.AccountProblems;
@@ -36,11 +36,11 @@ final class RoleRoutes {
     this.roles = roles;
   }
 
-  void list(Call call) {
-    AccountAnswers.await(call, roles.roles(call.knownCaller()), all -> list(call, all));
+  void list(HttpCall call) {
+    AuthResponses.await(call, roles.roles(call.knownCaller()), all -> list(call, all));
   }
 
-  private static void list(Call call, List<NamedRole> all) {
+  private static void list(HttpCall call, List<NamedRole> all) {
     long bytes = PART_BYTES;
     for (NamedRole role : all) {
       bytes += bytes(role.permissions());
@@ -92,30 +92,30 @@ final class RoleRoutes {
     json.writeEndArray();
   }
 
-  void get(Call call) {
+  void get(HttpCall call) {
     answer(call, 200, roles.role(call.knownCaller(), name(call)));
   }
 
   /** Returns the name in the path. A text that is no name gets the answer for an unknown role. */
-  private static String name(Call call) {
+  private static String name(HttpCall call) {
     String name = PercentDecoding.utf8(call.rawKey());
     if (name == null) {
-      throw RequestFault.of(AccountProblems.of(AccessRefusal.NO_SUCH_ROLE));
+      throw RequestException.of(AccountProblems.of(AccessRefusal.NO_SUCH_ROLE));
     }
     return name;
   }
 
   private static void answer(
-      Call call, int status, CompletableFuture<AccountReply<NamedRole>> reply) {
-    AccountAnswers.await(call, reply, role -> call.json(status, json -> write(json, role)));
+      HttpCall call, int status, CompletableFuture<AccountReply<NamedRole>> reply) {
+    AuthResponses.await(call, reply, role -> call.json(status, json -> write(json, role)));
   }
 
-  void add(Call call) {
-    AccountAnswers.refuseConditions(call);
+  void add(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, ROLE_FIELDS);
+          RequestParser.refuseUnknown(body, ROLE_FIELDS);
           answer(
               call,
               201,
@@ -124,12 +124,13 @@ final class RoleRoutes {
         });
   }
 
-  private static List<Permission> permissions(Call call, JsonNode body) {
+  private static List<Permission> permissions(HttpCall call, JsonNode body) {
     JsonNode listed = body.get(PERMISSIONS);
     List<Permission> permissions = new ArrayList<>();
     if (listed != null && !listed.isNull()) {
       if (!listed.isArray()) {
-        throw RequestFault.badRequest("invalid_request", PERMISSIONS + " is an array of objects");
+        throw RequestException.badRequest(
+            "invalid_request", PERMISSIONS + " is an array of objects");
       }
       for (JsonNode permission : listed) {
         permissions.add(permission(call, permission));
@@ -138,28 +139,28 @@ final class RoleRoutes {
     return permissions;
   }
 
-  private static Permission permission(Call call, JsonNode permission) {
-    Requests.refuseUnknown(permission, PERMISSION_FIELDS);
+  private static Permission permission(HttpCall call, JsonNode permission) {
+    RequestParser.refuseUnknown(permission, PERMISSION_FIELDS);
     Permission.Type type =
-        switch (Requests.text(permission, ACCESS)) {
+        switch (RequestParser.text(permission, ACCESS)) {
           case "read" -> Permission.Type.READ;
           case "write" -> Permission.Type.WRITE;
           case "readwrite" -> Permission.Type.READ_WRITE;
           case null, default ->
-              throw RequestFault.badRequest(
+              throw RequestException.badRequest(
                   "invalid_request", ACCESS + " is one of read, write and readwrite");
         };
     return new Permission(type, Ranges.ofKeys(call, permission));
   }
 
-  void delete(Call call) {
-    AccountAnswers.refuseConditions(call);
-    AccountAnswers.await(
+  void delete(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    AuthResponses.await(
         call, roles.delete(call.knownCaller(), name(call)), name -> call.empty(204));
   }
 
-  void grant(Call call) {
-    AccountAnswers.refuseConditions(call);
+  void grant(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     String name = name(call);
     KeyDetailRoutes.parseBody(
         call,
@@ -170,13 +171,13 @@ final class RoleRoutes {
                 roles.grantPermission(call.knownCaller(), name, permission(call, body))));
   }
 
-  void revoke(Call call) {
-    AccountAnswers.refuseConditions(call);
+  void revoke(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     String name = name(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, RANGE_FIELDS);
+          RequestParser.refuseUnknown(body, RANGE_FIELDS);
           answer(
               call,
               200,

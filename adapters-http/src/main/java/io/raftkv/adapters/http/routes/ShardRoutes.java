@@ -2,15 +2,15 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.call.Rule;
 import io.raftkv.adapters.http.message.PercentDecoding;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Shards;
-import io.raftkv.application.edge.VisibleFigures;
+import io.raftkv.application.edge.StatusFilter;
 import io.raftkv.application.problem.ClusterProblems;
 import io.undertow.util.Methods;
 import java.io.IOException;
@@ -73,8 +73,8 @@ final class ShardRoutes {
             .on(Methods.POST, Rule.MANAGE_CLUSTER, "let a range be split again", this::letSplit));
   }
 
-  private void list(Call call) {
-    VisibleFigures figures = call.admission().figures();
+  private void list(HttpCall call) {
+    StatusFilter figures = call.admission().figures();
     List<Shards.View> all = figures.shards(shards);
     call.json(
         200,
@@ -141,13 +141,13 @@ final class ShardRoutes {
     json.writeEndArray();
   }
 
-  private void kept(Call call) {
-    List<Shards.Kept> all = shards.kept();
+  private void kept(HttpCall call) {
+    List<Shards.NoSplitRange> all = shards.kept();
     call.json(
         200,
         json -> {
           json.writeArrayFieldStart("ranges");
-          for (Shards.Kept kept : all) {
+          for (Shards.NoSplitRange kept : all) {
             json.writeStartObject();
             if (call.reachesAllKeys()) {
               Ranges.write(json, kept.range());
@@ -162,88 +162,88 @@ final class ShardRoutes {
         });
   }
 
-  private void split(Call call) {
+  private void split(HttpCall call) {
     change(call, FIELDS, body -> new Shards.Split(Ranges.of(call, body)));
   }
 
-  private void halve(Call call) {
-    change(call, new Shards.Halve(id(call)));
+  private void halve(HttpCall call) {
+    change(call, new Shards.SplitInHalf(id(call)));
   }
 
-  private void merge(Call call) {
+  private void merge(HttpCall call) {
     String into = call.query().get("into");
     change(call, new Shards.Merge(id(call), into == null ? 0 : id(into)));
   }
 
-  private void cancel(Call call) {
+  private void cancel(HttpCall call) {
     change(call, new Shards.Cancel(id(call)));
   }
 
-  private void move(Call call) {
+  private void move(HttpCall call) {
     change(
         call,
         Set.of("from", "to"),
         body -> {
           String from = node(body, "from");
           if (from == null) {
-            throw RequestFault.badRequest(
+            throw RequestException.badRequest(
                 "invalid_request", "from must name the node that the replica leaves");
           }
           return new Shards.MoveReplica(id(call), from, node(body, "to"));
         });
   }
 
-  private void balance(Call call) {
+  private void balance(HttpCall call) {
     change(call, Set.of("drain"), body -> new Shards.Balance(node(body, "drain")));
   }
 
-  private void keep(Call call) {
+  private void keep(HttpCall call) {
     change(
         call,
         Set.of("prefix", "from", "to", "quota_bytes", "own_shard"),
         body ->
             new Shards.KeepTogether(
                 Ranges.of(call, body),
-                body.has("quota_bytes") ? Requests.number(body, "quota_bytes") : 0,
-                Requests.flag(body, "own_shard")));
+                body.has("quota_bytes") ? RequestParser.number(body, "quota_bytes") : 0,
+                RequestParser.flag(body, "own_shard")));
   }
 
-  private void letSplit(Call call) {
-    change(call, FIELDS, body -> new Shards.LetSplit(Ranges.of(call, body)));
+  private void letSplit(HttpCall call) {
+    change(call, FIELDS, body -> new Shards.AllowSplit(Ranges.of(call, body)));
   }
 
   private static @Nullable String node(JsonNode body, String field) {
-    String node = Requests.text(body, field);
+    String node = RequestParser.text(body, field);
     if (node != null && !Cluster.isNodeId(node)) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_request", field + " must be the id of a node; GET /cluster/shards lists them");
     }
     return node;
   }
 
-  private static long id(Call call) {
+  private static long id(HttpCall call) {
     return id(String.valueOf(PercentDecoding.utf8(call.rawKey())));
   }
 
   private static long id(String text) {
     if (!text.matches("[0-9]{1,18}")) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_request", "the id of a shard is a number; GET /cluster/shards lists them");
     }
     return Long.parseLong(text);
   }
 
-  private void change(Call call, Set<String> fields, Function<JsonNode, Shards.Request> parse) {
+  private void change(HttpCall call, Set<String> fields, Function<JsonNode, Shards.Request> parse) {
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, fields);
+          RequestParser.refuseUnknown(body, fields);
           change(call, parse.apply(body));
         });
   }
 
-  private void change(Call call, Shards.Request request) {
-    boolean isDone = request instanceof Shards.KeepTogether || request instanceof Shards.LetSplit;
+  private void change(HttpCall call, Shards.Request request) {
+    boolean isDone = request instanceof Shards.KeepTogether || request instanceof Shards.AllowSplit;
     call.await(
         shards.change(request),
         reply -> {
@@ -262,8 +262,8 @@ final class ShardRoutes {
         });
   }
 
-  private static RequestFault fault(Shards.Request request, Cluster.ChangeReply why) {
-    RequestFault fault = RequestFault.of(ClusterProblems.of(why));
+  private static RequestException fault(Shards.Request request, Cluster.ChangeReply why) {
+    RequestException fault = RequestException.of(ClusterProblems.of(why));
     return request instanceof Shards.MoveReplica && why instanceof Cluster.ChangeReply.NotMember
         ? fault.adding("; add the node to the cluster first, then move the replica")
         : fault;
@@ -271,13 +271,13 @@ final class ShardRoutes {
 
   private static String message(Shards.Request request) {
     return switch (request) {
-      case Shards.Split _, Shards.Halve _ -> "the keys move to the shard";
+      case Shards.Split _, Shards.SplitInHalf _ -> "the keys move to the shard";
       case Shards.Merge(_, long into) ->
           into == 0 ? "the keys return to the first group" : "the keys move to shard " + into;
       case Shards.MoveReplica _, Shards.Balance _ -> "the replica moves";
       case Shards.Cancel _ -> "the move is cancelled";
       case Shards.KeepTogether _ -> "the keys stay together";
-      case Shards.LetSplit _ -> "the keys may be split";
+      case Shards.AllowSplit _ -> "the keys may be split";
     };
   }
 

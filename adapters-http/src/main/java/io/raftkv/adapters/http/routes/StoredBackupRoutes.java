@@ -1,7 +1,7 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.adapters.http.call.Call;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Backups;
 import java.time.Instant;
 
@@ -13,25 +13,25 @@ final class StoredBackupRoutes {
     this.backups = backups;
   }
 
-  void get(Call call) {
+  void get(HttpCall call) {
     answer(call, 200, backups.state());
   }
 
-  void take(Call call) {
+  void take(HttpCall call) {
     call.body(unwanted -> call.await(backups.takeNow(), state -> taken(call, state)));
   }
 
-  private static void taken(Call call, Backups.State state) {
+  private static void taken(HttpCall call, Backups.State state) {
     if (state.place().isEmpty()) {
       call.fail(
-          new RequestFault(
+          new RequestException(
               409,
               "no_backup_place",
               "this node has no place for backups; set backup.to, or download a backup by GET"
                   + " /admin/backup"));
     } else if (state.failure() != null) {
       call.fail(
-          new RequestFault(
+          new RequestException(
               500,
               "backup_failed",
               "the backup to " + state.place() + " failed: " + state.failure()));
@@ -40,7 +40,7 @@ final class StoredBackupRoutes {
     }
   }
 
-  private static void answer(Call call, int status, Backups.State state) {
+  private static void answer(HttpCall call, int status, Backups.State state) {
     call.json(
         status,
         json -> {

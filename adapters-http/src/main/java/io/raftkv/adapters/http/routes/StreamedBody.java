@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.undertow.server.HttpServerExchange;
 import io.undertow.util.Headers;
 import io.undertow.util.Methods;
@@ -46,7 +46,7 @@ final class StreamedBody {
    *
    * @param length the length of the body, in bytes
    */
-  static void send(Call call, int status, String contentType, long length, InputStream body) {
+  static void send(HttpCall call, int status, String contentType, long length, InputStream body) {
     HttpServerExchange exchange = call.exchange();
     exchange.setStatusCode(status);
     exchange.getResponseHeaders().put(Headers.CONTENT_TYPE, contentType);

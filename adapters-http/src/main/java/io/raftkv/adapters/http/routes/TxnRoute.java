@@ -2,10 +2,10 @@ package io.raftkv.adapters.http.routes;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
 import io.raftkv.adapters.http.message.Json;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.Transaction.Operation;
@@ -30,25 +30,25 @@ final class TxnRoute {
   private static final Set<String> BODY_FIELDS = Set.of("compare", "then", "otherwise", "ordered");
 
   private final Deadlines deadlines;
-  private final Operations operations;
+  private final OperationParser operations;
   private final OrderedOperations orderedOperations;
-  private final OrderedAnswer orderedAnswer;
+  private final OrderedTxnJson orderedAnswer;
 
   TxnRoute(Deadlines deadlines) {
     this.deadlines = deadlines;
-    this.operations = new Operations(deadlines);
+    this.operations = new OperationParser(deadlines);
     this.orderedOperations = new OrderedOperations(deadlines, operations);
-    this.orderedAnswer = new OrderedAnswer(deadlines);
+    this.orderedAnswer = new OrderedTxnJson(deadlines);
   }
 
-  void post(Call call) {
+  void post(HttpCall call) {
     Preconditions.refuse(call.requestHeaders());
-    RequestId id = Requests.id(call);
+    RequestId id = RequestParser.id(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, BODY_FIELDS);
-          if (Requests.flag(body, "ordered")) {
+          RequestParser.refuseUnknown(body, BODY_FIELDS);
+          if (RequestParser.flag(body, "ordered")) {
             orderedAnswer.run(call, orderedOperations.transaction(call, body), id);
           } else {
             Transaction transaction = transaction(call, body);
@@ -66,21 +66,21 @@ final class TxnRoute {
         });
   }
 
-  private Transaction transaction(Call call, JsonNode body) {
+  private Transaction transaction(HttpCall call, JsonNode body) {
     int parts = 0;
     for (String name : BODY_FIELDS) {
       parts += body.path(name).size();
     }
     if (parts > PARTS_MAX) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "too_many_operations",
           "a transaction has at most " + PARTS_MAX + " comparisons and operations, not " + parts);
     }
     Function<JsonNode, Operation> operation = element -> operations.operation(call, element);
     return new Transaction(
-        Operations.list(body, "compare", element -> Comparisons.ofKey(call, element)),
-        Operations.list(body, "then", operation),
-        Operations.list(body, "otherwise", operation));
+        OperationParser.list(body, "compare", element -> Comparisons.ofKey(call, element)),
+        OperationParser.list(body, "then", operation),
+        OperationParser.list(body, "otherwise", operation));
   }
 
   /**
@@ -89,8 +89,8 @@ final class TxnRoute {
    *
    * @param bytes the approximate length of the JSON, which the call has reserved
    */
-  static void answer(Call call, long bytes, Json.Fields fields) {
-    if (bytes >= Call.WORKER_BYTES) {
+  static void answer(HttpCall call, long bytes, Json.Fields fields) {
+    if (bytes >= HttpCall.WORKER_BYTES) {
       call.onWorker(() -> LongResponses.json(call, bytes, fields));
     } else {
       LongResponses.json(call, bytes, fields);
@@ -109,10 +109,10 @@ final class TxnRoute {
     return bytes;
   }
 
-  private void answer(Call call, Transaction transaction, TxnReply reply) {
+  private void answer(HttpCall call, Transaction transaction, TxnReply reply) {
     switch (reply) {
-      case TxnReply.Unread unread -> call.fail(RequestFault.of(Problems.of(unread)));
-      case TxnReply.Failed(var why) -> call.fail(RequestFault.of(Problems.of(why)));
+      case TxnReply.Unread unread -> call.fail(RequestException.of(Problems.of(unread)));
+      case TxnReply.Failed(var why) -> call.fail(RequestException.of(Problems.of(why)));
       case TxnReply.Done done -> {
         List<Operation> chosen = transaction.chosen(done.succeeded());
         answer(

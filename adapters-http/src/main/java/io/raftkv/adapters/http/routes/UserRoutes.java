@@ -1,8 +1,8 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.LongResponses;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.AccountReply;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Accounts.NewUser;
@@ -37,11 +37,11 @@ final class UserRoutes {
     this.roles = roles;
   }
 
-  void list(Call call) {
-    AccountAnswers.await(call, accounts.users(call.knownCaller()), users -> list(call, users));
+  void list(HttpCall call) {
+    AuthResponses.await(call, accounts.users(call.knownCaller()), users -> list(call, users));
   }
 
-  private static void list(Call call, List<User> users) {
+  private static void list(HttpCall call, List<User> users) {
     long bytes = USER_BYTES;
     for (User user : users) {
       bytes += USER_BYTES + 6L * user.scope().bytes() + 70L * user.roles().size();
@@ -61,25 +61,25 @@ final class UserRoutes {
                 }));
   }
 
-  void get(Call call) {
-    AccountAnswers.await(
+  void get(HttpCall call) {
+    AuthResponses.await(
         call, accounts.user(call.knownCaller(), id(call)), user -> answer(call, 200, user));
   }
 
-  private static UUID id(Call call) {
-    return AccountAnswers.id(call, AccessRefusal.NO_SUCH_USER);
+  private static UUID id(HttpCall call) {
+    return AuthResponses.id(call, AccessRefusal.NO_SUCH_USER);
   }
 
-  private static void answer(Call call, int status, User user) {
+  private static void answer(HttpCall call, int status, User user) {
     call.json(status, json -> AccountJson.user(json, user));
   }
 
-  void add(Call call) {
-    AccountAnswers.refuseConditions(call);
+  void add(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, USER_FIELDS);
+          RequestParser.refuseUnknown(body, USER_FIELDS);
           boolean alone = AccountJson.isWithoutKeys(body);
           NewUser user =
               new NewUser(
@@ -89,25 +89,25 @@ final class UserRoutes {
                   alone
                       ? AccountJson.noScope(body, call.options().maxKeyBytes())
                       : AccountJson.userScope(body, call.options().maxKeyBytes()));
-          AccountAnswers.await(
+          AuthResponses.await(
               call, accounts.addUser(call.knownCaller(), user), added -> answer(call, 201, added));
         });
   }
 
-  void delete(Call call) {
-    AccountAnswers.refuseConditions(call);
-    AccountAnswers.await(
+  void delete(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    AuthResponses.await(
         call, accounts.deleteUser(call.knownCaller(), id(call)), user -> call.empty(204));
   }
 
-  void setRole(Call call) {
-    AccountAnswers.refuseConditions(call);
+  void setRole(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     UUID id = id(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, ROLE_FIELDS);
-          AccountAnswers.await(
+          RequestParser.refuseUnknown(body, ROLE_FIELDS);
+          AuthResponses.await(
               call,
               AccountJson.isWithoutKeys(body)
                   ? accounts.removeRole(call.knownCaller(), id)
@@ -116,18 +116,18 @@ final class UserRoutes {
         });
   }
 
-  void setScopes(Call call) {
-    AccountAnswers.refuseConditions(call);
+  void setScopes(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     UUID id = id(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, SCOPE_FIELDS);
+          RequestParser.refuseUnknown(body, SCOPE_FIELDS);
           if (!body.has("scopes") && !body.has("root")) {
-            throw RequestFault.badRequest(
+            throw RequestException.badRequest(
                 "invalid_scope", "scopes is missing; an empty array stands for all keys");
           }
-          AccountAnswers.await(
+          AuthResponses.await(
               call,
               accounts.setScope(
                   call.knownCaller(),
@@ -137,14 +137,14 @@ final class UserRoutes {
         });
   }
 
-  void setPassword(Call call) {
-    AccountAnswers.refuseConditions(call);
+  void setPassword(HttpCall call) {
+    AuthResponses.refuseConditions(call);
     UUID id = id(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, PASSWORD_FIELDS);
-          AccountAnswers.await(
+          RequestParser.refuseUnknown(body, PASSWORD_FIELDS);
+          AuthResponses.await(
               call,
               accounts.setPassword(
                   call.knownCaller(), id, AccountJson.required(body, NEW_PASSWORD)),
@@ -152,19 +152,19 @@ final class UserRoutes {
         });
   }
 
-  void disable(Call call) {
+  void disable(HttpCall call) {
     switched(call, accounts.setDisabled(call.knownCaller(), id(call), true), "User disabled");
   }
 
-  void enable(Call call) {
+  void enable(HttpCall call) {
     switched(call, accounts.setDisabled(call.knownCaller(), id(call), false), "User enabled");
   }
 
-  void grantRole(Call call) {
+  void grantRole(HttpCall call) {
     changeRole(call, roles::grantRole);
   }
 
-  void revokeRole(Call call) {
+  void revokeRole(HttpCall call) {
     changeRole(call, roles::revokeRole);
   }
 
@@ -173,14 +173,14 @@ final class UserRoutes {
     CompletableFuture<AccountReply<User>> apply(Caller caller, UUID user, String role);
   }
 
-  private static void changeRole(Call call, RoleChange change) {
-    AccountAnswers.refuseConditions(call);
+  private static void changeRole(HttpCall call, RoleChange change) {
+    AuthResponses.refuseConditions(call);
     UUID id = id(call);
     KeyDetailRoutes.parseBody(
         call,
         body -> {
-          Requests.refuseUnknown(body, ROLE_FIELDS);
-          AccountAnswers.await(
+          RequestParser.refuseUnknown(body, ROLE_FIELDS);
+          AuthResponses.await(
               call,
               change.apply(call.knownCaller(), id, AccountJson.required(body, "role")),
               user -> answer(call, 200, user));
@@ -188,11 +188,11 @@ final class UserRoutes {
   }
 
   private static void switched(
-      Call call, CompletableFuture<AccountReply<User>> reply, String message) {
-    AccountAnswers.await(call, reply, user -> answerMessage(call, message));
+      HttpCall call, CompletableFuture<AccountReply<User>> reply, String message) {
+    AuthResponses.await(call, reply, user -> answerMessage(call, message));
   }
 
-  private static void answerMessage(Call call, String message) {
+  private static void answerMessage(HttpCall call, String message) {
     call.json(200, json -> json.writeStringField("message", message));
   }
 }

@@ -1,8 +1,8 @@
 package io.raftkv.adapters.http.routes;
 
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.message.Query;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.ResumeToken;
 import io.raftkv.application.api.WatchQuery;
@@ -45,12 +45,12 @@ final class WatchRoute {
     this.deadlines = deadlines;
   }
 
-  void get(Call call) {
+  void get(HttpCall call) {
     WatchQuery query = query(call);
-    EventStream.open(call, query, new Events(query, call.query().flag("previous"), deadlines));
+    EventStream.open(call, query, new SseEvents(query, call.query().flag("previous"), deadlines));
   }
 
-  private static WatchQuery query(Call call) {
+  private static WatchQuery query(HttpCall call) {
     Query query = call.query();
     KeyRange range = range(query, call.options().maxKeyBytes());
     Set<KeyChange.Kind> kinds = kinds(query.text("operations"));
@@ -61,9 +61,9 @@ final class WatchRoute {
     if (token != null) {
       return new WatchQuery(range, kinds, 0, 0, false, progressInterval(query), token);
     }
-    Events.Position start = resumed(id);
+    SseEvents.Position start = resumed(id);
     if (start == null) {
-      start = new Events.Position(startRevision(query.get("start_revision"), initial), 0);
+      start = new SseEvents.Position(startRevision(query.get("start_revision"), initial), 0);
     } else {
       initial = false; // the client already has the initial values
     }
@@ -78,24 +78,24 @@ final class WatchRoute {
       return KeyRange.prefix(prefix);
     }
     if (prefix.length > 0) {
-      throw RequestFault.badRequest("invalid_request", "give one of key and prefix");
+      throw RequestException.badRequest("invalid_request", "give one of key and prefix");
     }
-    return KeyRange.of(Requests.key(key.getBytes(StandardCharsets.UTF_8), maxKeyBytes));
+    return KeyRange.of(RequestParser.key(key.getBytes(StandardCharsets.UTF_8), maxKeyBytes));
   }
 
   private static Duration progressInterval(Query query) {
-    Duration wanted = Requests.timeToLive(query.get("progress"));
+    Duration wanted = RequestParser.timeToLive(query.get("progress"));
     return wanted == null ? WatchQuery.PROGRESS_INTERVAL : wanted;
   }
 
   /** Returns the position after a reconnecting client's last event, or null for a new watch. */
-  private static Events.@Nullable Position resumed(@Nullable String id) {
+  private static SseEvents.@Nullable Position resumed(@Nullable String id) {
     if (id == null || id.isEmpty()) {
       return null;
     }
-    Events.Position position = Events.Position.of(id);
+    SseEvents.Position position = SseEvents.Position.of(id);
     if (position == null) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_revision", "Last-Event-ID is the id of an event of this watch");
     }
     return position;
@@ -106,11 +106,11 @@ final class WatchRoute {
       return 0;
     }
     if (!text.matches("[1-9][0-9]{0,17}")) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_revision", "start_revision is a positive number, or 0 for what comes next");
     }
     if (initial) {
-      throw RequestFault.badRequest(
+      throw RequestException.badRequest(
           "invalid_request",
           "send_initial_value shows the keys as they are now: leave out start_revision");
     }
@@ -123,7 +123,7 @@ final class WatchRoute {
       for (String word : operations.split(",", -1)) {
         KeyChange.Kind kind = WatchOperations.kind(word);
         if (kind == null) {
-          throw RequestFault.badRequest(
+          throw RequestException.badRequest(
               "invalid_request", "operations is a list, by commas, of " + WatchOperations.known());
         }
         kinds.add(kind);

@@ -20,13 +20,13 @@ final class BadRequestConduit extends AbstractStreamSinkConduit<StreamSinkCondui
   private static final String NO_BODY = "\r\nContent-Length: 0\r\n";
 
   private final StreamConnection connection;
-  private final UnparsedRequests unparsed;
+  private final ParseErrorHandler unparsed;
   private final HeadSize headSize;
 
   private BadRequestConduit(
       StreamSinkConduit next,
       StreamConnection connection,
-      UnparsedRequests unparsed,
+      ParseErrorHandler unparsed,
       HeadSize headSize) {
     super(next);
     this.connection = connection;
@@ -35,7 +35,7 @@ final class BadRequestConduit extends AbstractStreamSinkConduit<StreamSinkCondui
   }
 
   /** Inserts a conduit that sees everything written to the connection. */
-  static void insert(StreamConnection connection, UnparsedRequests unparsed, HeadSize headSize) {
+  static void insert(StreamConnection connection, ParseErrorHandler unparsed, HeadSize headSize) {
     ConduitStreamSinkChannel sink = connection.getSinkChannel();
     sink.setConduit(new BadRequestConduit(sink.getConduit(), connection, unparsed, headSize));
   }

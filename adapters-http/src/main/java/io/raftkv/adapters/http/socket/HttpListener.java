@@ -62,7 +62,7 @@ public final class HttpListener {
   private final HttpOpenListener connections;
   private final HttpOpenListener spareConnections;
   private final AcceptingChannel<? extends StreamConnection> channel;
-  private final UnparsedRequests unparsed;
+  private final ParseErrorHandler unparsed;
 
   // Without this flag a second close could come after XNIO's threads have ended, and block forever.
   private final AtomicBoolean accepting = new AtomicBoolean(true);
@@ -73,7 +73,7 @@ public final class HttpListener {
       HttpOpenListener connections,
       HttpOpenListener spareConnections,
       AcceptingChannel<? extends StreamConnection> channel,
-      UnparsedRequests unparsed) {
+      ParseErrorHandler unparsed) {
     this.worker = worker;
     this.limit = limit;
     this.connections = connections;
@@ -89,7 +89,7 @@ public final class HttpListener {
    * @throws IOException if the address cannot be bound
    */
   public static HttpListener open(
-      HttpOptions options, HttpHandler handler, HttpHandler beyondLimit, UnparsedRequests unparsed)
+      HttpOptions options, HttpHandler handler, HttpHandler beyondLimit, ParseErrorHandler unparsed)
       throws IOException {
     Xnio xnio = Xnio.getInstance(HttpListener.class.getClassLoader());
     XnioWorker worker =
@@ -114,7 +114,7 @@ public final class HttpListener {
       connections.setRootHandler(expectingNext(handler));
       HttpOpenListener spareConnections = new HttpOpenListener(buffers, protocolOptions(options));
       spareConnections.setRootHandler(expectingNext(beyondLimit));
-      BiConsumer<StreamConnection, ConnectionLimit.Place> serve =
+      BiConsumer<StreamConnection, ConnectionLimit.Slot> serve =
           (served, place) -> {
             HeadSize head = new HeadSize(headBytesMax(options));
             BadRequestConduit.insert(served, unparsed, head);
@@ -122,7 +122,7 @@ public final class HttpListener {
             RequestStartConduit.insert(served);
             (place.isSpare() ? spareConnections : connections).handleEvent(served);
           };
-      BiConsumer<StreamConnection, ConnectionLimit.Place> accepted =
+      BiConsumer<StreamConnection, ConnectionLimit.Slot> accepted =
           tls == null
               ? serve
               : (tcp, place) -> tls.accept(tcp, place, served -> serve.accept(served, place));
@@ -152,13 +152,13 @@ public final class HttpListener {
   private static void accept(
       AcceptingChannel<? extends StreamConnection> channel,
       ConnectionLimit limit,
-      BiConsumer<StreamConnection, ConnectionLimit.Place> serve) {
+      BiConsumer<StreamConnection, ConnectionLimit.Slot> serve) {
     StreamConnection accepted = null;
     try {
       accepted = channel.accept();
       if (accepted != null) {
         StreamConnection connection = accepted;
-        ConnectionLimit.Place place = limit.admit(() -> closeOnItsThread(connection));
+        ConnectionLimit.Slot place = limit.admit(() -> closeOnItsThread(connection));
         if (place == null) {
           IoUtils.safeClose(connection);
           return;

@@ -38,10 +38,10 @@ final class TlsConnections {
   private final HttpTls tls;
   private final Xnio xnio;
   private final Duration handshakeTimeout;
-  private final UnparsedRequests unparsed;
+  private final ParseErrorHandler unparsed;
   private final OptionMap options;
 
-  TlsConnections(HttpTls tls, Xnio xnio, Duration handshakeTimeout, UnparsedRequests unparsed) {
+  TlsConnections(HttpTls tls, Xnio xnio, Duration handshakeTimeout, ParseErrorHandler unparsed) {
     this.tls = tls;
     this.xnio = xnio;
     this.handshakeTimeout = handshakeTimeout;
@@ -61,12 +61,12 @@ final class TlsConnections {
    * Passes on the decrypted form of a TCP connection, or the connection itself if it is plain and
    * may be. Called on the connection's I/O thread.
    */
-  void accept(StreamConnection tcp, ConnectionLimit.Place place, Consumer<StreamConnection> serve) {
+  void accept(StreamConnection tcp, ConnectionLimit.Slot place, Consumer<StreamConnection> serve) {
     if (!tls.allowsPlain()) {
       serve.accept(wrap(tcp));
       return;
     }
-    TlsDetection.begin(
+    HttpTlsDetection.begin(
         tcp,
         HttpListener.IDLE_MILLIS,
         isTls -> {
@@ -152,10 +152,10 @@ final class TlsConnections {
    */
   private static final class FirstByte extends AbstractStreamSourceConduit<StreamSourceConduit> {
     private final Handshake handshake;
-    private final UnparsedRequests unparsed;
+    private final ParseErrorHandler unparsed;
     private boolean looked;
 
-    FirstByte(StreamSourceConduit next, Handshake handshake, UnparsedRequests unparsed) {
+    FirstByte(StreamSourceConduit next, Handshake handshake, ParseErrorHandler unparsed) {
       super(next);
       this.handshake = handshake;
       this.unparsed = unparsed;

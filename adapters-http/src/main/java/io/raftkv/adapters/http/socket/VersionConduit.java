@@ -17,7 +17,7 @@ final class VersionConduit extends AbstractStreamSourceConduit<StreamSourceCondu
   private static final int VERSION_LENGTH = "HTTP/1.1".length();
 
   private final StreamConnection connection;
-  private final UnparsedRequests unparsed;
+  private final ParseErrorHandler unparsed;
   private final HeadSize head;
   private final Runnable firstBytes;
   private boolean looked;
@@ -25,7 +25,7 @@ final class VersionConduit extends AbstractStreamSourceConduit<StreamSourceCondu
   private VersionConduit(
       StreamSourceConduit next,
       StreamConnection connection,
-      UnparsedRequests unparsed,
+      ParseErrorHandler unparsed,
       HeadSize head,
       Runnable firstBytes) {
     super(next);
@@ -41,7 +41,7 @@ final class VersionConduit extends AbstractStreamSourceConduit<StreamSourceCondu
    * @param firstBytes run once, when the client has sent something
    */
   static void insert(
-      StreamConnection connection, UnparsedRequests unparsed, HeadSize head, Runnable firstBytes) {
+      StreamConnection connection, ParseErrorHandler unparsed, HeadSize head, Runnable firstBytes) {
     ConduitStreamSourceChannel source = connection.getSourceChannel();
     source.setConduit(
         new VersionConduit(source.getConduit(), connection, unparsed, head, firstBytes));

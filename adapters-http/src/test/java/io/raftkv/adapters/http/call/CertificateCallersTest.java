@@ -7,9 +7,9 @@ import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
 import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.testkit.access.AccessUseCases;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.Identity;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterEach;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a client with a certificate is the user whose name the certificate has. */
 final class CertificateCallersTest {
-  private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
-  private static final Identity SERVER = AUTHORITY.issue(CertificateWish.server());
+  private static final TestCa AUTHORITY = TestCa.named("authority");
+  private static final TestIdentity SERVER = AUTHORITY.issue(CertificateSpec.server());
   private static final byte[] NO_BODY = {};
   private static final String AS_ADMIN = "X-API-Key: " + AccessUseCases.ADMIN_KEY;
 
@@ -39,7 +39,7 @@ final class CertificateCallersTest {
   private RawHttp connect(String commonName) throws IOException {
     return new RawHttp(
         server.endpoint.address(),
-        AUTHORITY.context(AUTHORITY.issue(CertificateWish.client(commonName))));
+        AUTHORITY.context(AUTHORITY.issue(CertificateSpec.client(commonName))));
   }
 
   @Test

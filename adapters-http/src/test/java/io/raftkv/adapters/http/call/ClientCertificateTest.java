@@ -8,12 +8,12 @@ import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.adapters.http.socket.HttpListener;
-import io.raftkv.adapters.http.socket.UnparsedRequests;
+import io.raftkv.adapters.http.socket.ParseErrorHandler;
 import io.raftkv.application.edge.CertificateName;
 import io.raftkv.application.edge.RequestIds;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.Identity;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import io.undertow.server.HttpHandler;
 import java.io.IOException;
 import java.time.Duration;
@@ -75,8 +75,8 @@ final class ClientCertificateTest {
 
   @Test
   void allCallsOfAConnectionHaveItsName() throws Exception {
-    TestAuthority authority = TestAuthority.named("authority");
-    Identity server = authority.issue(CertificateWish.server());
+    TestCa authority = TestCa.named("authority");
+    TestIdentity server = authority.issue(CertificateSpec.server());
     List<String> seen = Collections.synchronizedList(new ArrayList<>());
     assertEquals(
         List.of("admin", "admin"),
@@ -84,14 +84,14 @@ final class ClientCertificateTest {
             new HttpTls(() -> authority.context(server), true),
             seen,
             authority,
-            authority.issue(CertificateWish.client("admin"))));
+            authority.issue(CertificateSpec.client("admin"))));
     assertEquals(
         List.of("null", "null"),
         names(
             new HttpTls(() -> authority.context(server), true),
             seen,
             authority,
-            authority.issue(CertificateWish.client("x").named("CN=a,CN=b"))));
+            authority.issue(CertificateSpec.client("x").named("CN=a,CN=b"))));
     assertEquals(
         List.of("null", "null"),
         names(new HttpTls(() -> authority.context(server), false), seen, authority, null));
@@ -101,8 +101,8 @@ final class ClientCertificateTest {
   private static List<String> names(
       @Nullable HttpTls tls,
       List<String> seen,
-      @Nullable TestAuthority authority,
-      @Nullable Identity client)
+      @Nullable TestCa authority,
+      @Nullable TestIdentity client)
       throws IOException, InterruptedException {
     seen.clear();
     HttpHandler handler =
@@ -129,7 +129,7 @@ final class ClientCertificateTest {
                 0),
             handler,
             handler,
-            new UnparsedRequests(new RequestIds(), (status, bytes, id, peer) -> {}, ""));
+            new ParseErrorHandler(new RequestIds(), (status, bytes, id, peer) -> {}, ""));
     try (RawHttp http =
         new RawHttp(listener.address(), authority == null ? null : authority.context(client))) {
       assertEquals(200, http.call("GET", "/", new byte[0]).status());

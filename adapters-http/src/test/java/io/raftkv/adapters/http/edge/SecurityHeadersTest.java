@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
-import io.raftkv.adapters.http.call.Call;
+import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.options.CorsOrigins;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.TrustedProxies;
@@ -31,7 +31,7 @@ final class SecurityHeadersTest extends HttpTestCase {
     assertEquals(status, response.status());
     FOR_ALL.forEach((name, value) -> assertEquals(value, response.header(name), name));
     String type = response.header("Content-Type");
-    if (type != null && !type.equals(Call.BYTES)) {
+    if (type != null && !type.equals(HttpCall.BYTES)) {
       FOR_TEXT.forEach((name, value) -> assertEquals(value, response.header(name), name));
     }
     assertFalse(response.headers().containsKey("server"), response.headers().toString());

@@ -87,7 +87,7 @@ final class BodyBufferTest {
     BodyBuffer buffer = new BodyBuffer(budget, Framing.CHUNKED, MIB);
     arrive(buffer, new byte[MIB], new Random(1));
     buffer.window().put((byte) 1);
-    assertEquals(413, assertThrows(RequestFault.class, buffer::window).status());
+    assertEquals(413, assertThrows(RequestException.class, buffer::window).status());
   }
 
   @Test
@@ -96,7 +96,7 @@ final class BodyBufferTest {
     BodyBuffer first = new BodyBuffer(budget, MIB, MIB);
     first.window().put((byte) 1);
     BodyBuffer second = new BodyBuffer(budget, MIB, MIB);
-    assertEquals(503, assertThrows(RequestFault.class, second::window).status());
+    assertEquals(503, assertThrows(RequestException.class, second::window).status());
     second.release();
     first.release();
     assertEquals(8L * MIB - 20 * KIB, budget.taken());

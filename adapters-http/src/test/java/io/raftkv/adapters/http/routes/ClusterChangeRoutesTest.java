@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
-import io.raftkv.adapters.http.call.Call;
-import io.raftkv.adapters.http.message.RequestFault;
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
 import io.raftkv.application.api.Cluster.ChangeReply;
@@ -253,7 +253,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
   @EnumSource(Refusal.class)
   void unavailableClusterIsReportedLikeARefusedWrite(Refusal why) throws IOException {
     answer(new ChangeReply.Unavailable(why));
-    RequestFault expected = RequestFault.refused(why);
+    RequestException expected = RequestException.refused(why);
     for (RawHttp.Response response : all()) {
       assertError(expected.status(), expected.code(), response);
       assertEquals(expected.text(), json(response).path("error").asText());
@@ -273,7 +273,7 @@ final class ClusterChangeRoutesTest extends HttpTestCase {
 
   @Test
   void replyMayArriveLaterAndFromAnyThread() throws Exception {
-    String long8k = " ".repeat(Call.WORKER_BYTES);
+    String long8k = " ".repeat(HttpCall.WORKER_BYTES);
     for (String padding : List.of("", long8k)) {
       server.cluster.answer = new CompletableFuture<>();
       server.cluster.asked.clear();

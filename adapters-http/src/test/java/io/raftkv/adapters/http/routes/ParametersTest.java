@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
-import io.raftkv.application.edge.Spelling;
+import io.raftkv.application.edge.DidYouMean;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -59,10 +59,10 @@ final class ParametersTest extends HttpTestCase {
   @Test
   void nearestNameIsNoWildGuess() {
     List<String> names = List.of("limit", "prefix", "start_revision");
-    assertEquals("limit", Spelling.nearest("limits", names));
-    assertEquals("start_revision", Spelling.nearest("start-revison", names));
-    assertNull(Spelling.nearest("page", names));
-    assertNull(Spelling.nearest("", names));
-    assertNull(Spelling.nearest("limit".repeat(1000), names));
+    assertEquals("limit", DidYouMean.nearest("limits", names));
+    assertEquals("start_revision", DidYouMean.nearest("start-revison", names));
+    assertNull(DidYouMean.nearest("page", names));
+    assertNull(DidYouMean.nearest("", names));
+    assertNull(DidYouMean.nearest("limit".repeat(1000), names));
   }
 }

@@ -128,14 +128,14 @@ final class ShardRoutesTest extends HttpTestCase {
         post(PATH + "/balance", "{\"drain\":\"n1\"}").text());
     assertEquals(
         List.of(
-            new Shards.Halve(0),
+            new Shards.SplitInHalf(0),
             new Shards.Merge(3, 4),
             new Shards.MoveReplica(3, "n1", null),
             new Shards.KeepTogether(range, 9, false),
-            new Shards.LetSplit(range),
+            new Shards.AllowSplit(range),
             new Shards.Balance("n1")),
         List.copyOf(server.shards.asked));
-    server.shards.kept = List.of(new Shards.Kept(range, 9, 3, true));
+    server.shards.kept = List.of(new Shards.NoSplitRange(range, 9, 3, true));
     assertEquals(
         "{\"ranges\":[{\"prefix\":\"a\",\"quota_bytes\":9,\"shard\":3,\"own_shard\":true}],\"count\":1}\n",
         get(PATH + "/together").text());

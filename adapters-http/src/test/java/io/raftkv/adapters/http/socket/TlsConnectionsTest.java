@@ -9,9 +9,9 @@ import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
 import io.raftkv.adapters.http.options.HttpTls;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.Identity;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -33,9 +33,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks which clients the endpoint serves over TLS. */
 final class TlsConnectionsTest {
   private static final byte[] NO_BODY = {};
-  private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
-  private static final TestAuthority STRANGER = TestAuthority.named("stranger");
-  private static final Identity SERVER = AUTHORITY.issue(CertificateWish.server());
+  private static final TestCa AUTHORITY = TestCa.named("authority");
+  private static final TestCa STRANGER = TestCa.named("stranger");
+  private static final TestIdentity SERVER = AUTHORITY.issue(CertificateSpec.server());
 
   private final AtomicReference<SSLContext> present =
       new AtomicReference<>(AUTHORITY.context(SERVER));
@@ -90,17 +90,17 @@ final class TlsConnectionsTest {
 
   @Test
   void requiredClientCertificateIsChecked() throws IOException {
-    Identity admin = AUTHORITY.issue(CertificateWish.client("admin"));
+    TestIdentity admin = AUTHORITY.issue(CertificateSpec.client("admin"));
     assertEquals(200, health(mutual, AUTHORITY.context(admin)));
     assertEquals(
-        200, health(mutual, AUTHORITY.context(AUTHORITY.issue(CertificateWish.node("n1")))));
+        200, health(mutual, AUTHORITY.context(AUTHORITY.issue(CertificateSpec.node("n1")))));
     assertRefused(AUTHORITY.context(null));
-    assertRefused(withIdentity(STRANGER.issue(CertificateWish.client("admin"))));
+    assertRefused(withIdentity(STRANGER.issue(CertificateSpec.client("admin"))));
     assertRefused(withIdentity(SERVER)); // this certificate is only for servers
     assertEquals(2, mutual.observed(2).size());
   }
 
-  private static SSLContext withIdentity(Identity identity) {
+  private static SSLContext withIdentity(TestIdentity identity) {
     return AUTHORITY.context(identity);
   }
 
@@ -114,7 +114,7 @@ final class TlsConnectionsTest {
     SSLContext client = AUTHORITY.context(null);
     try (RawHttp before = new RawHttp(open.endpoint.address(), client)) {
       assertEquals(200, before.call("GET", "/health", NO_BODY).status());
-      present.set(STRANGER.context(STRANGER.issue(CertificateWish.server())));
+      present.set(STRANGER.context(STRANGER.issue(CertificateSpec.server())));
       assertEquals(200, before.call("GET", "/health", NO_BODY).status());
       // The old TLS session must not be resumed either, since it would hide the new certificate.
       assertThrows(SSLException.class, () -> health(open, client));

@@ -24,7 +24,7 @@ final class FrameLoop {
   /** The silence after which the other node counts as unreachable. */
   private static final long DEAD_MILLIS = 6_000;
 
-  private final Wire wire;
+  private final NonBlockingSocket wire;
   private final Receiver receiver;
   private final AtomicReference<@Nullable Turn> handling = new AtomicReference<>();
   private long quietSince = System.nanoTime(); // confined to the thread that reads
@@ -41,7 +41,7 @@ final class FrameLoop {
   /** The handling of one frame. */
   private record Turn(long since) {}
 
-  FrameLoop(Wire wire, Receiver receiver) {
+  FrameLoop(NonBlockingSocket wire, Receiver receiver) {
     this.wire = wire;
     this.receiver = receiver;
   }

@@ -11,8 +11,8 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLEngineResult.Status;
 
 /**
- * The encryption of one {@link Wire}. One thread reads, and any thread writes while it holds the
- * wire's lock. The engine allows both at once.
+ * The encryption of one {@link NonBlockingSocket}. One thread reads, and any thread writes while it
+ * holds the wire's lock. The engine allows both at once.
  */
 final class TlsLayer {
   private final SSLEngine engine;
@@ -30,7 +30,7 @@ final class TlsLayer {
   }
 
   /** Does the handshake. Blocks until it is done, or the timeout. */
-  void handshake(Wire wire, long timeoutMillis) throws IOException {
+  void handshake(NonBlockingSocket wire, long timeoutMillis) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
     if (engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
       engine.beginHandshake();
@@ -48,7 +48,7 @@ final class TlsLayer {
   }
 
   /** Does what the engine needs before it can read on, such as new keys. */
-  private HandshakeStatus goOn(Wire wire, HandshakeStatus needed) throws IOException {
+  private HandshakeStatus goOn(NonBlockingSocket wire, HandshakeStatus needed) throws IOException {
     if (needed == HandshakeStatus.NEED_TASK) {
       for (Runnable task = engine.getDelegatedTask();
           task != null;
@@ -62,7 +62,7 @@ final class TlsLayer {
   }
 
   /** Opens the next record, and waits for it. Returns false if it did not come in time. */
-  private boolean open(Wire wire, long timeoutMillis) throws IOException {
+  private boolean open(NonBlockingSocket wire, long timeoutMillis) throws IOException {
     while (true) {
       plainIn.compact();
       SSLEngineResult result;
@@ -94,7 +94,7 @@ final class TlsLayer {
   }
 
   /** Reads decrypted bytes, and waits for them. Returns their number; 0 after the timeout. */
-  int read(Wire wire, ByteBuffer into, long timeoutMillis) throws IOException {
+  int read(NonBlockingSocket wire, ByteBuffer into, long timeoutMillis) throws IOException {
     while (!plainIn.hasRemaining()) {
       if (!open(wire, timeoutMillis)) {
         return 0;
@@ -111,7 +111,7 @@ final class TlsLayer {
   }
 
   /** Encrypts and sends the bytes. The caller holds the wire's lock. */
-  void write(Wire wire, ByteBuffer bytes) throws IOException {
+  void write(NonBlockingSocket wire, ByteBuffer bytes) throws IOException {
     do {
       SSLEngineResult result = engine.wrap(bytes, sealedOut.clear());
       wire.transmit(sealedOut.flip());

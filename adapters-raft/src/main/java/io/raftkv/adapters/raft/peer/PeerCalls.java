@@ -1,6 +1,6 @@
 package io.raftkv.adapters.raft.peer;
 
-import io.raftkv.adapters.raft.link.LinkException;
+import io.raftkv.adapters.raft.link.PeerConnectionException;
 import io.raftkv.application.port.MalformedBytesException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,7 +26,7 @@ public final class PeerCalls {
   /** The pause between two attempts to reach a node that is still starting. */
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  private final PeerConnections connections;
+  private final PeerChannels connections;
   private final String group;
 
   /**
@@ -34,7 +34,7 @@ public final class PeerCalls {
    *
    * @param group the name of the group, which every call carries
    */
-  public PeerCalls(PeerConnections connections, String group) {
+  public PeerCalls(PeerChannels connections, String group) {
     this.connections = connections;
     this.group = group;
   }
@@ -137,7 +137,7 @@ public final class PeerCalls {
 
   /** Returns whether the node may have got the question. */
   private static boolean wasSent(Throwable fault) {
-    if (fault instanceof LinkException link) {
+    if (fault instanceof PeerConnectionException link) {
       return link.wasSent();
     }
     for (Throwable cause = fault; cause != null; cause = cause.getCause()) {

@@ -1,10 +1,10 @@
 package io.raftkv.adapters.raft.peer;
 
-import io.raftkv.adapters.raft.link.Answers;
 import io.raftkv.adapters.raft.link.Frame;
-import io.raftkv.adapters.raft.link.LinkPort;
 import io.raftkv.adapters.raft.link.Payload;
+import io.raftkv.adapters.raft.link.PeerListener;
 import io.raftkv.adapters.raft.link.PeerThreads;
+import io.raftkv.adapters.raft.link.ResponseSink;
 import io.raftkv.application.edge.ConnectionLimit;
 import io.raftkv.application.port.MalformedBytesException;
 import java.io.IOException;
@@ -33,10 +33,10 @@ public final class PeerEndpoint implements AutoCloseable {
   private final PeerGroups groups;
   private final @Nullable PeerSecurity security;
   private final PeerThreads threads;
-  private final RaftAnswers raft;
-  private final OlderPeers olderPlain;
-  private final OlderPeers olderOverTls;
-  private @Nullable LinkPort port; // guarded by this
+  private final RaftRpcHandler raft;
+  private final LegacyGrpcServer olderPlain;
+  private final LegacyGrpcServer olderOverTls;
+  private @Nullable PeerListener port; // guarded by this
 
   /**
    * Creates an endpoint that does not listen yet.
@@ -48,9 +48,9 @@ public final class PeerEndpoint implements AutoCloseable {
     this.groups = groups;
     this.security = security;
     this.threads = threads;
-    raft = new RaftAnswers(groups);
-    olderPlain = new OlderPeers(groups, null);
-    olderOverTls = new OlderPeers(groups, security);
+    raft = new RaftRpcHandler(groups);
+    olderPlain = new LegacyGrpcServer(groups, null);
+    olderOverTls = new LegacyGrpcServer(groups, security);
   }
 
   /** Returns the connections of other nodes, and their limit. */
@@ -71,7 +71,7 @@ public final class PeerEndpoint implements AutoCloseable {
       InetSocketAddress address =
           host.isEmpty() ? new InetSocketAddress(number) : new InetSocketAddress(host, number);
       try {
-        port = LinkPort.open(address, limit, security, threads, this::answer, this::serveOlder);
+        port = PeerListener.open(address, limit, security, threads, this::answer, this::serveOlder);
       } catch (IOException | RuntimeException e) {
         BindException taken =
             new BindException(
@@ -93,7 +93,7 @@ public final class PeerEndpoint implements AutoCloseable {
     (tls ? olderOverTls : olderPlain).serve(connection, first, ended);
   }
 
-  private void answer(Frame question, Answers answers) throws IOException {
+  private void answer(Frame question, ResponseSink answers) throws IOException {
     if (raft.answer(question, answers)) {
       return;
     }
@@ -118,7 +118,7 @@ public final class PeerEndpoint implements AutoCloseable {
     }
   }
 
-  private static void answer(PeerHandler handler, PeerMessage message, Answers answers) {
+  private static void answer(PeerHandler handler, PeerMessage message, ResponseSink answers) {
     var _ =
         handler
             .answer(message)
@@ -134,7 +134,7 @@ public final class PeerEndpoint implements AutoCloseable {
   }
 
   private static void snapshot(
-      PeerHandler handler, PeerMessage.FetchSnapshot question, Answers answers) {
+      PeerHandler handler, PeerMessage.FetchSnapshot question, ResponseSink answers) {
     try (InputStream in = handler.snapshot(question)) {
       answers.answer(in);
     } catch (IOException e) {

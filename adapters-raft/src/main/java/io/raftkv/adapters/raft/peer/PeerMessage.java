@@ -2,7 +2,7 @@ package io.raftkv.adapters.raft.peer;
 
 import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.LeaseTimes;
+import io.raftkv.application.port.LeaseRenewer;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.trace.RequestTrace;
 import java.nio.ByteBuffer;
@@ -20,17 +20,17 @@ import java.util.UUID;
  */
 public sealed interface PeerMessage {
   /** A message about the log. */
-  sealed interface AboutLog extends PeerMessage {}
+  sealed interface LogMessage extends PeerMessage {}
 
   /** A message about nodes and their data. */
-  sealed interface AboutNodes extends PeerMessage {}
+  sealed interface NodeMessage extends PeerMessage {}
 
   /**
    * Asks the leader to append an encoded batch.
    *
    * @param traces the traces of the requests in the batch, for the leader's log
    */
-  record Forward(UUID clusterId, List<RequestTrace> traces, Bytes batch) implements AboutLog {
+  record Forward(UUID clusterId, List<RequestTrace> traces, Bytes batch) implements LogMessage {
     /** Keeps its own copy of the list. */
     public Forward {
       traces = List.copyOf(traces);
@@ -38,16 +38,16 @@ public sealed interface PeerMessage {
   }
 
   /** Says that the batch was applied at the index. The outcomes are encoded. */
-  record ForwardApplied(long index, Bytes outcomes) implements AboutLog {}
+  record ForwardApplied(long index, Bytes outcomes) implements LogMessage {}
 
   /** Says that the batch was not accepted and will never be applied. */
-  record Refused(Refusal why) implements AboutLog {}
+  record Refused(Refusal why) implements LogMessage {}
 
   /** Says that the batch may or may not be applied. */
-  record Unknown(String reason) implements AboutLog {}
+  record Unknown(String reason) implements LogMessage {}
 
   /** Says that the receiver does not lead, and that the batch will never be applied. */
-  record NotLeader() implements AboutLog {}
+  record NotLeader() implements LogMessage {}
 
   /**
    * Asks the leader for an index that covers all writes acknowledged before this question.
@@ -57,22 +57,22 @@ public sealed interface PeerMessage {
    *     leader sends them at once
    */
   record ReadIndex(UUID clusterId, String nodeId, long term, long appliedIndex)
-      implements AboutLog {}
+      implements LogMessage {}
 
   /** Says which index the reader has to wait for. */
-  record ReadAt(long index) implements AboutLog {}
+  record ReadAt(long index) implements LogMessage {}
 
   /** Asks for the current term of the receiver. */
-  record AskTerm(UUID clusterId) implements AboutLog {}
+  record TermRequest(UUID clusterId) implements LogMessage {}
 
   /** Says the current term; -1 in a node that is no member. */
-  record Term(long term) implements AboutLog {}
+  record Term(long term) implements LogMessage {}
 
   /** Asks the leader to renew leases, and for the remaining times of others. */
-  record AskLeases(UUID clusterId, LeaseTimes.Question question) implements AboutLog {}
+  record LeaseRequest(UUID clusterId, LeaseRenewer.Request question) implements LogMessage {}
 
-  /** Says how long the leases still live, as {@link LeaseTimes.Answer.Remaining} does. */
-  record LeasesRemain(List<Long> millis) implements AboutLog {
+  /** Says how long the leases still live, as {@link LeaseRenewer.Response.Remaining} does. */
+  record LeasesRemain(List<Long> millis) implements LogMessage {
     /** Keeps its own copy of the list. */
     public LeasesRemain {
       millis = List.copyOf(millis);
@@ -80,10 +80,10 @@ public sealed interface PeerMessage {
   }
 
   /** Says that the callers must be judged again, by a newer directory. Nothing was renewed. */
-  record AccessChanged() implements AboutLog {}
+  record AccessChanged() implements LogMessage {}
 
   /** Reports on the sender, and asks for the receiver's report. */
-  record Report(NodeReport report) implements AboutNodes {}
+  record Report(PeerStatus report) implements NodeMessage {}
 
   /**
    * Answers with the receiver's report.
@@ -91,7 +91,7 @@ public sealed interface PeerMessage {
    * @param objection why the receiver does not accept the sender as the node that it claims to be;
    *     empty if it does
    */
-  record ReportReply(NodeReport report, String objection) implements AboutNodes {}
+  record ReportReply(PeerStatus report, String objection) implements NodeMessage {}
 
   /**
    * Asks a node that wants to join to create a log for this cluster.
@@ -100,14 +100,14 @@ public sealed interface PeerMessage {
    * @param format the newest batch format that may be in the log
    */
   record Prepare(UUID clusterId, String nodeId, long configurationIndex, int format)
-      implements AboutNodes {}
+      implements NodeMessage {}
 
   /** Says that the node is ready to join; or why it cannot join, if the reason is not empty. */
-  record Prepared(String reason) implements AboutNodes {}
+  record Prepared(String reason) implements NodeMessage {}
 
   /** Asks the leader for a change: join, remove, step down or transfer. */
   record Change(UUID clusterId, ChangeKind kind, String nodeId, String address)
-      implements AboutNodes {}
+      implements NodeMessage {}
 
   /** The kind of a change. */
   enum ChangeKind {
@@ -122,26 +122,26 @@ public sealed interface PeerMessage {
   }
 
   /** Says what became of the change. */
-  record Changed(ChangeReply reply) implements AboutNodes {}
+  record Changed(ChangeReply reply) implements NodeMessage {}
 
   /** Tells a node that it is no longer a member. */
-  record Leave(UUID clusterId, String nodeId) implements AboutNodes {}
+  record Leave(UUID clusterId, String nodeId) implements NodeMessage {}
 
   /** Confirms a message that needs no answer. */
-  record Heard() implements AboutNodes {}
+  record Ack() implements NodeMessage {}
 
   /**
    * Asks for the newest snapshot, as a stream.
    *
    * @param leastIndex the entry that the snapshot must cover
    */
-  record FetchSnapshot(UUID clusterId, long leastIndex) implements AboutNodes {}
+  record FetchSnapshot(UUID clusterId, long leastIndex) implements NodeMessage {}
 
   /** Asks about a shard that only other nodes have. The question is encoded. */
-  record Visit(Bytes question) implements AboutNodes {}
+  record ShardCall(Bytes question) implements NodeMessage {}
 
   /** Answers a question about a shard. The answer is encoded. */
-  record Visited(Bytes answer) implements AboutNodes {}
+  record ShardReply(Bytes answer) implements NodeMessage {}
 
   /** Returns the encoded message, in a new array. */
   default byte[] toBytes() {

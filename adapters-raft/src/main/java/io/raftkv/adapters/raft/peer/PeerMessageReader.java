@@ -6,7 +6,7 @@ import io.raftkv.application.api.Alarm;
 import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.LeaseTimes;
+import io.raftkv.application.port.LeaseRenewer;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.trace.RequestTrace;
@@ -72,7 +72,7 @@ final class PeerMessageReader {
       case PeerMessageWriter.READ_INDEX ->
           new PeerMessage.ReadIndex(uuid(), text(), in.getLong(), in.getLong());
       case PeerMessageWriter.READ_AT -> new PeerMessage.ReadAt(in.getLong());
-      case PeerMessageWriter.ASK_TERM -> new PeerMessage.AskTerm(uuid());
+      case PeerMessageWriter.ASK_TERM -> new PeerMessage.TermRequest(uuid());
       case PeerMessageWriter.TERM -> new PeerMessage.Term(in.getLong());
       case PeerMessageWriter.REPORT -> new PeerMessage.Report(report());
       case PeerMessageWriter.REPORT_REPLY -> new PeerMessage.ReportReply(report(), text());
@@ -83,13 +83,13 @@ final class PeerMessageReader {
           new PeerMessage.Change(uuid(), PeerMessage.ChangeKind.valueOf(text()), text(), text());
       case PeerMessageWriter.CHANGED -> new PeerMessage.Changed(change(in.get()));
       case PeerMessageWriter.LEAVE -> new PeerMessage.Leave(uuid(), text());
-      case PeerMessageWriter.HEARD -> new PeerMessage.Heard();
-      case PeerMessageWriter.VISIT -> new PeerMessage.Visit(rest());
-      case PeerMessageWriter.VISITED -> new PeerMessage.Visited(rest());
+      case PeerMessageWriter.HEARD -> new PeerMessage.Ack();
+      case PeerMessageWriter.VISIT -> new PeerMessage.ShardCall(rest());
+      case PeerMessageWriter.VISITED -> new PeerMessage.ShardReply(rest());
       case PeerMessageWriter.FETCH_SNAPSHOT -> new PeerMessage.FetchSnapshot(uuid(), in.getLong());
       case PeerMessageWriter.ASK_LEASES ->
-          new PeerMessage.AskLeases(
-              uuid(), new LeaseTimes.Question(in.getLong(), numbers(), numbers()));
+          new PeerMessage.LeaseRequest(
+              uuid(), new LeaseRenewer.Request(in.getLong(), numbers(), numbers()));
       case PeerMessageWriter.LEASES_REMAIN -> new PeerMessage.LeasesRemain(numbers());
       case PeerMessageWriter.ACCESS_CHANGED -> new PeerMessage.AccessChanged();
       default -> throw new MalformedBytesException("unknown message " + tag);
@@ -121,26 +121,26 @@ final class PeerMessageReader {
     return Refusal.UPGRADING;
   }
 
-  private NodeReport report() throws MalformedBytesException {
+  private PeerStatus report() throws MalformedBytesException {
     int length = count(1);
-    NodeReport report = new PeerMessageReader(in.slice(in.position(), length)).fields();
+    PeerStatus report = new PeerMessageReader(in.slice(in.position(), length)).fields();
     in.position(in.position() + length); // a later version may add fields
     return report;
   }
 
-  private NodeReport fields() throws MalformedBytesException {
+  private PeerStatus fields() throws MalformedBytesException {
     String nodeId = text();
     Release release = new Release(text(), in.getInt());
     UUID clusterId = in.get() != 0 ? uuid() : null;
-    NodeReport report =
-        new NodeReport(
+    PeerStatus report =
+        new PeerStatus(
             nodeId,
             release,
             clusterId,
             new Incarnation(uuid(), in.getLong()),
             in.get() != 0,
             text(),
-            new ClientAddresses(text(), text()),
+            new AdvertisedAddresses(text(), text()),
             text(),
             in.getLong(),
             in.getLong(),
@@ -193,11 +193,11 @@ final class PeerMessageReader {
     return alarms;
   }
 
-  private List<NodeReport.Sample> samples() throws MalformedBytesException {
+  private List<PeerStatus.Sample> samples() throws MalformedBytesException {
     int count = count(SAMPLE_BYTES);
-    List<NodeReport.Sample> samples = new ArrayList<>(count);
+    List<PeerStatus.Sample> samples = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      samples.add(new NodeReport.Sample(in.getLong(), in.getLong(), in.getLong()));
+      samples.add(new PeerStatus.Sample(in.getLong(), in.getLong(), in.getLong()));
     }
     return samples;
   }

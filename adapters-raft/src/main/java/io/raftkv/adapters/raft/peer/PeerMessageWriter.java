@@ -3,7 +3,7 @@ package io.raftkv.adapters.raft.peer;
 import io.raftkv.application.api.Alarm;
 import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.port.LeaseTimes;
+import io.raftkv.application.port.LeaseRenewer;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.trace.TraceParent;
 import java.io.ByteArrayOutputStream;
@@ -70,8 +70,8 @@ final class PeerMessageWriter {
               case PeerMessage.Forward forward ->
                   forward.batch().buffer().remaining() + TRACE_BYTES * forward.traces().size();
               case PeerMessage.ForwardApplied applied -> applied.outcomes().buffer().remaining();
-              case PeerMessage.Visit visit -> visit.question().buffer().remaining();
-              case PeerMessage.Visited visited -> visited.answer().buffer().remaining();
+              case PeerMessage.ShardCall visit -> visit.question().buffer().remaining();
+              case PeerMessage.ShardReply visited -> visited.answer().buffer().remaining();
               default -> 0;
             };
     PeerMessageWriter writer = new PeerMessageWriter(size);
@@ -86,12 +86,12 @@ final class PeerMessageWriter {
 
   private void message(PeerMessage message) throws IOException {
     switch (message) {
-      case PeerMessage.AboutLog log -> write(log);
-      case PeerMessage.AboutNodes nodes -> write(nodes);
+      case PeerMessage.LogMessage log -> write(log);
+      case PeerMessage.NodeMessage nodes -> write(nodes);
     }
   }
 
-  private void write(PeerMessage.AboutLog message) throws IOException {
+  private void write(PeerMessage.LogMessage message) throws IOException {
     switch (message) {
       case PeerMessage.Forward(UUID clusterId, var requests, PeerMessage.Bytes batch) -> {
         out.writeByte(requests.isEmpty() ? FORWARD : FORWARD_FOLLOWED);
@@ -126,7 +126,7 @@ final class PeerMessageWriter {
         out.writeByte(READ_AT);
         out.writeLong(index);
       }
-      case PeerMessage.AskTerm(UUID clusterId) -> {
+      case PeerMessage.TermRequest(UUID clusterId) -> {
         out.writeByte(ASK_TERM);
         uuid(clusterId);
       }
@@ -134,7 +134,7 @@ final class PeerMessageWriter {
         out.writeByte(TERM);
         out.writeLong(term);
       }
-      case PeerMessage.AskLeases(UUID clusterId, LeaseTimes.Question question) -> {
+      case PeerMessage.LeaseRequest(UUID clusterId, LeaseRenewer.Request question) -> {
         out.writeByte(ASK_LEASES);
         uuid(clusterId);
         out.writeLong(question.directoryRevision());
@@ -149,13 +149,13 @@ final class PeerMessageWriter {
     }
   }
 
-  private void write(PeerMessage.AboutNodes message) throws IOException {
+  private void write(PeerMessage.NodeMessage message) throws IOException {
     switch (message) {
-      case PeerMessage.Report(NodeReport report) -> {
+      case PeerMessage.Report(PeerStatus report) -> {
         out.writeByte(REPORT);
         report(report);
       }
-      case PeerMessage.ReportReply(NodeReport report, String objection) -> {
+      case PeerMessage.ReportReply(PeerStatus report, String objection) -> {
         out.writeByte(REPORT_REPLY);
         report(report);
         text(objection);
@@ -187,12 +187,12 @@ final class PeerMessageWriter {
         uuid(clusterId);
         text(nodeId);
       }
-      case PeerMessage.Heard _ -> out.writeByte(HEARD);
-      case PeerMessage.Visit(PeerMessage.Bytes question) -> {
+      case PeerMessage.Ack _ -> out.writeByte(HEARD);
+      case PeerMessage.ShardCall(PeerMessage.Bytes question) -> {
         out.writeByte(VISIT);
         rest(question);
       }
-      case PeerMessage.Visited(PeerMessage.Bytes answer) -> {
+      case PeerMessage.ShardReply(PeerMessage.Bytes answer) -> {
         out.writeByte(VISITED);
         rest(answer);
       }
@@ -232,14 +232,14 @@ final class PeerMessageWriter {
   }
 
   /** Writes the report after its length, so that a reader can skip unknown fields at its end. */
-  private void report(NodeReport report) throws IOException {
+  private void report(PeerStatus report) throws IOException {
     PeerMessageWriter fields = new PeerMessageWriter(REPORT_BYTES);
     fields.fields(report);
     out.writeInt(fields.bytes.size());
     fields.bytes.writeTo(out);
   }
 
-  private void fields(NodeReport report) throws IOException {
+  private void fields(PeerStatus report) throws IOException {
     text(report.nodeId());
     text(report.release().version());
     out.writeInt(report.release().format());
@@ -263,7 +263,7 @@ final class PeerMessageWriter {
     texts(report.members());
     text(report.obstacle());
     out.writeInt(report.samples().size());
-    for (NodeReport.Sample sample : report.samples()) {
+    for (PeerStatus.Sample sample : report.samples()) {
       out.writeLong(sample.index());
       out.writeLong(sample.high());
       out.writeLong(sample.low());

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.raft.peer;
 
-import io.raftkv.adapters.raft.link.LinkSecurity;
+import io.raftkv.adapters.raft.link.ConnectionSecurity;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import javax.net.ssl.KeyManager;
@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
 /** The TLS settings of the peers' port and of the calls to other nodes. */
-public final class PeerSecurity implements LinkSecurity {
+public final class PeerSecurity implements ConnectionSecurity {
   /** The only version of TLS. All peers run this program, so no older version is needed. */
   private static final String PROTOCOL = "TLSv1.3";
 

@@ -55,7 +55,7 @@ final class Proposal implements Message {
     return appended == null ? null : appended.getLogEntry();
   }
 
-  /** Returns the fate of the batch, as the log reveals it. See {@link OpenProposals}. */
+  /** Returns the fate of the batch, as the log reveals it. See {@link PendingProposals}. */
   CompletableFuture<Submitted> fate() {
     return fate;
   }

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
-import io.raftkv.adapters.raft.peer.PeerLine;
+import io.raftkv.adapters.raft.peer.PeerChannel;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
@@ -25,7 +25,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.rpc.GivenRpc;
+import org.apache.ratis.rpc.InjectedRpcType;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -68,7 +68,7 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
 
   @Override
   public RpcType getRpcType() {
-    return new GivenRpc();
+    return new InjectedRpcType();
   }
 
   @Override
@@ -79,11 +79,11 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
   @Override
   public LogAppender newLogAppender(
       RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-    return new EntrySender(server, state, follower, this, stored);
+    return new FollowerAppender(server, state, follower, this, stored);
   }
 
   /** Returns the calls to the member, at its present address. */
-  PeerLine line(RaftPeerId member) throws IOException {
+  PeerChannel line(RaftPeerId member) throws IOException {
     String address = addresses.get(member);
     if (address == null) {
       throw new IOException("the address of " + member + " is not known");
@@ -91,7 +91,7 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
     return network.connections().to(address);
   }
 
-  private PeerLine lineOf(RaftRpcRequestProto request) throws IOException {
+  private PeerChannel lineOf(RaftRpcRequestProto request) throws IOException {
     return line(RaftPeerId.valueOf(request.getReplyId()));
   }
 
@@ -133,12 +133,12 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
 
   @Override
   public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request) {
-    throw new UnsupportedOperationException("EntrySender sends entries");
+    throw new UnsupportedOperationException("FollowerAppender sends entries");
   }
 
   @Override
   public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request) {
-    throw new UnsupportedOperationException("EntrySender tells followers to fetch a snapshot");
+    throw new UnsupportedOperationException("FollowerAppender tells followers to fetch a snapshot");
   }
 
   @Override

@@ -26,7 +26,7 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.rpc.GivenRpc;
+import org.apache.ratis.rpc.InjectedRpcType;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -47,7 +47,7 @@ public final class Replica implements Closeable {
   private final RaftServer server;
   private final ReplicaNetwork network;
   private final BatchCipher cipher;
-  private final OpenProposals proposals;
+  private final PendingProposals proposals;
   private final ReplicaStateMachine stateMachine;
   private final ClientId clientId = ClientId.randomId();
   private final Proposer proposer = new Proposer(clientId);
@@ -63,7 +63,7 @@ public final class Replica implements Closeable {
       RaftServer server,
       ReplicaNetwork network,
       BatchCipher cipher,
-      OpenProposals proposals,
+      PendingProposals proposals,
       ReplicaStateMachine stateMachine) {
     this.stateMachine = stateMachine;
     this.cipher = cipher;
@@ -87,13 +87,13 @@ public final class Replica implements Closeable {
       @Nullable UUID recovered,
       Map<String, String> members)
       throws IOException {
-    OpenProposals proposals = new OpenProposals();
+    PendingProposals proposals = new PendingProposals();
     ReplicaStateMachine stateMachine = new ReplicaStateMachine(ports, proposals, options.end());
     keepExitHandling();
     boolean mayLead = !ports.limit().isSet();
     RaftProperties properties = RatisSettings.of(options, mayLead);
     Parameters parameters = new Parameters();
-    GivenRpc.use(
+    InjectedRpcType.use(
         new RaftTransport(
             network, new StoredEntries(ports.cipher()), properties, stateMachine::isTruncating),
         properties,
@@ -362,7 +362,7 @@ public final class Replica implements Closeable {
       }
     } finally {
       proposals.abandon("the node stopped while the write was under way");
-      ServerEnd.await(server, open);
+      ServerShutdown.await(server, open);
     }
   }
 }

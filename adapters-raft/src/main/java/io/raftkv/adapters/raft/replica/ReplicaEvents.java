@@ -1,7 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.application.port.SyncObserver;
-import io.raftkv.domain.state.View;
+import io.raftkv.domain.state.AppliedState;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -11,7 +11,7 @@ public interface ReplicaEvents extends SyncObserver {
   void leaderChanged(String leaderId);
 
   /** Called when an entry of this many commands was applied: on the apply thread, in order. */
-  void applied(View view, int commands);
+  void applied(AppliedState view, int commands);
 
   /**
    * Called when the log of this node can no longer be written.
@@ -31,5 +31,5 @@ public interface ReplicaEvents extends SyncObserver {
    * @return completes with the state of a snapshot that is now this node's newest; with null if the
    *     leader's log has all that is needed
    */
-  CompletableFuture<@Nullable View> fetchSnapshot(String leaderAddress, long firstIndex);
+  CompletableFuture<@Nullable AppliedState> fetchSnapshot(String leaderAddress, long firstIndex);
 }

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.raft.replica;
 
-import io.raftkv.adapters.raft.peer.PeerConnections;
+import io.raftkv.adapters.raft.peer.PeerChannels;
 import io.raftkv.adapters.raft.peer.PeerGroups;
 
 /**
@@ -11,4 +11,4 @@ import io.raftkv.adapters.raft.peer.PeerGroups;
  * @param groups the groups of this node; Raft's messages reach the replica through them
  */
 public record ReplicaNetwork(
-    String address, String group, PeerGroups groups, PeerConnections connections) {}
+    String address, String group, PeerGroups groups, PeerChannels connections) {}

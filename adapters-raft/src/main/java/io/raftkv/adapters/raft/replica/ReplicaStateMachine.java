@@ -13,8 +13,8 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateLoader;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +51,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   private final BatchCipher cipher;
   private final AppliedIndex applied;
   private final ReplicaEvents events;
-  private final OpenProposals proposals;
+  private final PendingProposals proposals;
   private final VoteLimit limit;
   private final LogPosition end;
   private volatile @Nullable FlushTracker flushes;
@@ -62,7 +62,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
    *
    * @param end the last entry that the node has when the replica starts
    */
-  ReplicaStateMachine(ReplicaPorts ports, OpenProposals proposals, LogPosition end) {
+  ReplicaStateMachine(ReplicaPorts ports, PendingProposals proposals, LogPosition end) {
     this.proposals = proposals;
     this.end = end;
     limit = ports.limit();
@@ -118,7 +118,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
 
   /** Starts from the newest snapshot. The state may be further if only Ratis was restarted. */
   private void startFromSnapshot() {
-    View newest = snapshots.newest();
+    AppliedState newest = snapshots.newest();
     if (newest != null) {
       setLastAppliedTermIndex(positionOf(newest));
       applied.advance(newest.appliedIndex());
@@ -130,13 +130,13 @@ final class ReplicaStateMachine extends BaseStateMachine {
    * cluster begins, has no term. Ratis would take a log after such a state for an empty one, and
    * count no vote of the node. Several such nodes would never have a leader.
    */
-  private static TermIndex positionOf(View view) {
+  private static TermIndex positionOf(AppliedState view) {
     return TermIndex.valueOf(Math.max(FIRST_TERM, view.appliedTerm()), view.appliedIndex());
   }
 
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    View newest = snapshots.newest();
+    AppliedState newest = snapshots.newest();
     return newest == null ? null : new SnapshotPosition(positionOf(newest));
   }
 
@@ -252,7 +252,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
   public void reinitialize() throws IOException {
     getLifeCycle().transition(LifeCycle.State.STARTING);
     StateLoader loader = state.loader();
-    View view;
+    AppliedState view;
     try {
       view = snapshots.load(loader);
     } catch (MalformedBytesException e) {

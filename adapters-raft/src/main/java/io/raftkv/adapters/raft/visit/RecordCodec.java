@@ -16,16 +16,16 @@ import java.nio.ByteBuffer;
  * @param <T> the type of the records
  */
 public final class RecordCodec<T> {
-  private final Form form;
+  private final TypeCodec form;
 
   /** Creates a codec for a record, or for all records of a sealed interface. */
   public RecordCodec(Class<T> type) {
-    this.form = Form.of(type);
+    this.form = TypeCodec.of(type);
   }
 
   /** Encodes the record. */
   public byte[] encode(T value) {
-    Sink out = new Sink();
+    GrowableBuffer out = new GrowableBuffer();
     form.write(value, out);
     return out.toByteArray();
   }

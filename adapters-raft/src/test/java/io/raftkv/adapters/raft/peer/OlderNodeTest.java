@@ -14,8 +14,8 @@ import static org.mockito.Mockito.withSettings;
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.StoredEntries;
 import io.raftkv.testkit.keys.InvertingCipher;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class OlderNodeTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
   private static final UUID CLUSTER = new UUID(1, 2);
-  private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
+  private static final TestCa AUTHORITY = TestCa.named("authority");
 
   private final PeerPair nodes = new PeerPair();
   private static final InvertingCipher CIPHER = new InvertingCipher(1, true);
@@ -91,7 +91,7 @@ final class OlderNodeTest {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new GroupsService(groups))
-            .addService(new PeerService(groups).definition());
+            .addService(new LegacyPeerService(groups).definition());
     if (security != null) {
       builder.sslContext(security.forPort());
     }
@@ -128,17 +128,17 @@ final class OlderNodeTest {
     PeerSecurity security =
         tls
             ? new PeerSecurity(
-                AUTHORITY.issue(CertificateWish.node("n1")).keys(), AUTHORITY.trust(), allowsPlain)
+                AUTHORITY.issue(CertificateSpec.node("n1")).keys(), AUTHORITY.trust(), allowsPlain)
             : null;
     String address = start(allowsPlain ? null : security);
-    PeerMessage asked = new PeerMessage.AskTerm(CLUSTER);
+    PeerMessage asked = new PeerMessage.TermRequest(CLUSTER);
     PeerCalls calls = nodes.calls(security);
     assertEquals(asked, calls.call(address, asked, PATIENCE).join());
     try (InputStream in = calls.snapshot(address, new PeerMessage.FetchSnapshot(CLUSTER, 1))) {
       assertArrayEquals(new byte[] {1, 2, 3}, in.readAllBytes());
     }
 
-    PeerLine line = nodes.connections(security).to(address);
+    PeerChannel line = nodes.connections(security).to(address);
     RequestVoteRequestProto vote =
         RequestVoteRequestProto.newBuilder().setServerRequest(header(1)).build();
     ExecutionException refused =

@@ -25,14 +25,14 @@ final class PeerCallsTest {
     try (PeerPair nodes = new PeerPair()) {
       PeerCalls calls = nodes.calls(null);
       PeerUnreachableException refused =
-          fault(calls.call(address, new PeerMessage.Heard(), Duration.ofSeconds(20)));
+          fault(calls.call(address, new PeerMessage.Ack(), Duration.ofSeconds(20)));
       String message = String.valueOf(refused.getMessage());
       assertTrue(message.startsWith("the node at " + address + " gave no answer: "), message);
       assertTrue(message.contains("Connection refused"), message);
       assertEquals(1, message.lines().count(), message);
       assertFalse(refused.wasSent());
       PeerUnreachableException late =
-          fault(calls.callWhenReady(address, new PeerMessage.Heard(), Duration.ofMillis(300)));
+          fault(calls.callWhenReady(address, new PeerMessage.Ack(), Duration.ofMillis(300)));
       assertEquals("the node at " + address + " gave no answer: timed out", late.getMessage());
     }
   }

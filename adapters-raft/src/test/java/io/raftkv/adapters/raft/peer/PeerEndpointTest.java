@@ -144,7 +144,7 @@ final class PeerEndpointTest {
 
   private Status.Code call(String service, MethodDescriptor<?, ?> like) {
     MethodDescriptor<byte[], byte[]> method =
-        PeerProtocol.CALL.toBuilder()
+        LegacyGrpcProtocol.CALL.toBuilder()
             .setFullMethodName(
                 MethodDescriptor.generateFullMethodName(service, like.getBareMethodName()))
             .build();
@@ -182,7 +182,7 @@ final class PeerEndpointTest {
   @Test
   void messagesForUnknownGroupsAreRefused() throws Exception {
     assertEquals(Status.Code.UNAVAILABLE, vote(new UUID(3, 4), 6, 1));
-    PeerMessage asked = new PeerMessage.AskTerm(CLUSTER);
+    PeerMessage asked = new PeerMessage.TermRequest(CLUSTER);
     CompletableFuture<PeerMessage> answer =
         nodes.calls(null, "other").call(nodes.address(), asked, Duration.ofSeconds(10));
     assertInstanceOf(
@@ -200,7 +200,7 @@ final class PeerEndpointTest {
             return CompletableFuture.completedFuture(new PeerMessage.Term(7));
           }
         });
-    PeerMessage asked = new PeerMessage.AskTerm(CLUSTER);
+    PeerMessage asked = new PeerMessage.TermRequest(CLUSTER);
     Duration patience = Duration.ofSeconds(10);
     assertEquals(asked, nodes.calls(null).call(nodes.address(), asked, patience).join());
     assertEquals(
@@ -228,7 +228,7 @@ final class PeerEndpointTest {
   @Test
   void ownServiceIsServed() throws Exception {
     PeerCalls calls = nodes.calls(null);
-    PeerMessage asked = new PeerMessage.AskTerm(new UUID(1, 2));
+    PeerMessage asked = new PeerMessage.TermRequest(new UUID(1, 2));
     String address = nodes.address();
     assertEquals(asked, calls.call(address, asked, Duration.ofSeconds(10)).join());
     try (InputStream none =

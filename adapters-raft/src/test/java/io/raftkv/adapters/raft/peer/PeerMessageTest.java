@@ -10,7 +10,7 @@ import io.raftkv.application.api.Alarm;
 import io.raftkv.application.api.Cluster.ChangeReply;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.LeaseTimes;
+import io.raftkv.application.port.LeaseRenewer;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.application.trace.RequestTrace;
@@ -26,15 +26,15 @@ import org.junit.jupiter.api.Test;
 /** Each message can be read back, and other bytes are refused. */
 final class PeerMessageTest {
   private static final UUID ID = new UUID(0x0102030405060708L, -2);
-  private static final NodeReport REPORT =
-      new NodeReport(
+  private static final PeerStatus REPORT =
+      new PeerStatus(
           "n1",
           new Release("1.0.0", 1),
           ID,
           new Incarnation(new UUID(3, 4), 12),
           true,
           "host:7000",
-          new ClientAddresses("[::1]:8080", "[::1]:9090"),
+          new AdvertisedAddresses("[::1]:8080", "[::1]:9090"),
           "follower",
           7,
           100,
@@ -43,18 +43,18 @@ final class PeerMessageTest {
           5,
           List.of("n1", "n2"),
           "",
-          List.of(new NodeReport.Sample(64, 1, -1), new NodeReport.Sample(98, 2, 3)),
+          List.of(new PeerStatus.Sample(64, 1, -1), new PeerStatus.Sample(98, 2, 3)),
           1_800_000_000_000L,
           6);
-  private static final NodeReport NOBODY =
-      new NodeReport(
+  private static final PeerStatus NOBODY =
+      new PeerStatus(
           "ä",
           new Release("", 7),
           null,
           Incarnation.initial(ID),
           false,
           "",
-          ClientAddresses.NONE,
+          AdvertisedAddresses.NONE,
           "",
           -1,
           -1,
@@ -67,7 +67,7 @@ final class PeerMessageTest {
           0,
           -1);
 
-  private static final NodeReport CONDITION =
+  private static final PeerStatus CONDITION =
       REPORT.with(
           new NodeCondition(
               7,
@@ -96,11 +96,11 @@ final class PeerMessageTest {
           new PeerMessage.NotLeader(),
           new PeerMessage.ReadIndex(ID, "n2", 8, 77),
           new PeerMessage.ReadAt(Long.MAX_VALUE),
-          new PeerMessage.AskTerm(ID),
+          new PeerMessage.TermRequest(ID),
           new PeerMessage.Term(-1),
-          new PeerMessage.AskLeases(
-              ID, new LeaseTimes.Question(7, List.of(1L, 2L), List.of(Long.MAX_VALUE))),
-          new PeerMessage.LeasesRemain(List.of(1_000L, LeaseTimes.GONE)),
+          new PeerMessage.LeaseRequest(
+              ID, new LeaseRenewer.Request(7, List.of(1L, 2L), List.of(Long.MAX_VALUE))),
+          new PeerMessage.LeasesRemain(List.of(1_000L, LeaseRenewer.GONE)),
           new PeerMessage.AccessChanged(),
           new PeerMessage.Report(REPORT),
           new PeerMessage.Report(CONDITION),
@@ -114,7 +114,7 @@ final class PeerMessageTest {
           new PeerMessage.Changed(new ChangeReply.Unavailable(Refusal.NO_LEADER)),
           new PeerMessage.Changed(new ChangeReply.Unknown("lost")),
           new PeerMessage.Leave(ID, "n3"),
-          new PeerMessage.Heard(),
+          new PeerMessage.Ack(),
           new PeerMessage.FetchSnapshot(ID, 12));
 
   private static PeerMessage.Bytes bytes(int... values) {
@@ -149,7 +149,7 @@ final class PeerMessageTest {
 
   @Test
   void otherVersionIsReported() {
-    byte[] later = new PeerMessage.Heard().toBytes();
+    byte[] later = new PeerMessage.Ack().toBytes();
     later[0] = 2;
     NewerFormatException fault =
         assertThrows(NewerFormatException.class, () -> PeerMessage.of(later));
@@ -190,7 +190,7 @@ final class PeerMessageTest {
 
   @Test
   void addressesOfFurtherApisAreReported() throws MalformedBytesException {
-    ClientAddresses clients = REPORT.clients().with(Map.of("other", "[::1]:1234"));
+    AdvertisedAddresses clients = REPORT.clients().with(Map.of("other", "[::1]:1234"));
     PeerMessage.Report report = new PeerMessage.Report(REPORT.with(clients));
     assertEquals(report, PeerMessage.of(report.toBytes()));
   }

@@ -51,8 +51,8 @@ final class PeerPair implements AutoCloseable {
     return new PeerCalls(connections(security), group);
   }
 
-  PeerConnections connections(@Nullable PeerSecurity security) {
-    PeerConnections connections = new PeerConnections(security, threads);
+  PeerChannels connections(@Nullable PeerSecurity security) {
+    PeerChannels connections = new PeerChannels(security, threads);
     opened.add(connections::close);
     return connections;
   }

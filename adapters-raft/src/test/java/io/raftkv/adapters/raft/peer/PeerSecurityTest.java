@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkv.adapters.raft.log.LogPosition;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.Identity;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -35,12 +35,12 @@ import org.junit.jupiter.api.Test;
 /** Tests TLS on the peers' port, from both sides. */
 final class PeerSecurityTest {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
-  private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
-  private static final TestAuthority OTHER = TestAuthority.named("other");
-  private static final Identity NODE = AUTHORITY.issue(CertificateWish.node("n1"));
+  private static final TestCa AUTHORITY = TestCa.named("authority");
+  private static final TestCa OTHER = TestCa.named("other");
+  private static final TestIdentity NODE = AUTHORITY.issue(CertificateSpec.node("n1"));
   private static final PeerSecurity SECURITY = new PeerSecurity(NODE.keys(), AUTHORITY.trust());
   private static final PeerSecurity BOTH = new PeerSecurity(NODE.keys(), AUTHORITY.trust(), true);
-  private static final PeerMessage QUESTION = new PeerMessage.AskTerm(new UUID(1, 2));
+  private static final PeerMessage QUESTION = new PeerMessage.TermRequest(new UUID(1, 2));
 
   private final PeerPair nodes = new PeerPair();
 
@@ -87,14 +87,14 @@ final class PeerSecurityTest {
   @Test
   void nodesWithCertificatesAreServed() {
     assertEquals(QUESTION, ask("127.0.0.1", SECURITY));
-    Identity other = AUTHORITY.issue(CertificateWish.node("n2").withKey("RSA"));
+    TestIdentity other = AUTHORITY.issue(CertificateSpec.node("n2").withKey("RSA"));
     assertEquals(QUESTION, ask("localhost", new PeerSecurity(other.keys(), AUTHORITY.trust())));
   }
 
   @Test
   void missingOrForeignCertificateIsRefused() {
     refused("127.0.0.1", null);
-    Identity stranger = OTHER.issue(CertificateWish.node("n1"));
+    TestIdentity stranger = OTHER.issue(CertificateSpec.node("n1"));
     refused("127.0.0.1", new PeerSecurity(stranger.keys(), AUTHORITY.trust()));
     refused("127.0.0.1", new PeerSecurity(NODE.keys(), OTHER.trust()));
     SSLContext nameless = AUTHORITY.context(null);
@@ -103,7 +103,7 @@ final class PeerSecurityTest {
 
   @Test
   void certificateMustNameTheCalledHost() throws IOException {
-    Identity elsewhere = AUTHORITY.issue(CertificateWish.node("n2").forHosts("n2.example"));
+    TestIdentity elsewhere = AUTHORITY.issue(CertificateSpec.node("n2").forHosts("n2.example"));
     serve(new PeerSecurity(elsewhere.keys(), AUTHORITY.trust()));
     refused("127.0.0.1", SECURITY);
     refused("localhost", SECURITY);
@@ -130,9 +130,11 @@ final class PeerSecurityTest {
   void aPortThatAllowsPlainServesTheGrpcOfEarlierVersions() throws IOException {
     serve(BOTH);
     for (PeerSecurity as : new PeerSecurity[] {SECURITY, null}) {
-      try (GrpcConnections grpc = new GrpcConnections(as)) {
+      try (LegacyGrpcChannels grpc = new LegacyGrpcChannels(as)) {
         byte[] answer =
-            new GrpcLine(nodes.address(), grpc).ask("", QUESTION.toBytes(), PATIENCE).join();
+            new LegacyGrpcChannel(nodes.address(), grpc)
+                .ask("", QUESTION.toBytes(), PATIENCE)
+                .join();
         assertArrayEquals(QUESTION.toBytes(), answer);
       }
       assertEquals(as == null ? 1 : 0, nodes.plainAccepted());
@@ -150,7 +152,7 @@ final class PeerSecurityTest {
   @Test
   void aRefusedCertificateShowsAsAPlainConnectionWhileThoseAreAllowed() throws IOException {
     serve(BOTH);
-    Identity stranger = OTHER.issue(CertificateWish.node("n2"));
+    TestIdentity stranger = OTHER.issue(CertificateSpec.node("n2"));
     assertEquals(
         QUESTION, ask("127.0.0.1", new PeerSecurity(stranger.keys(), AUTHORITY.trust(), true)));
     assertEquals(1, nodes.plainAccepted());

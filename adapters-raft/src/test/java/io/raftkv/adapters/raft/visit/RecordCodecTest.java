@@ -7,18 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.trace.RequestTrace;
-import io.raftkv.application.visit.Sender;
-import io.raftkv.application.visit.StoreCall;
-import io.raftkv.application.visit.Visit;
-import io.raftkv.application.visit.VisitReply;
-import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.application.visit.KvRequest;
+import io.raftkv.application.visit.RequestContext;
+import io.raftkv.application.visit.ShardRequest;
+import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -42,29 +42,30 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The messages about shards can be written, and keep the shape that other versions know. */
 final class RecordCodecTest {
-  private static final RecordCodec<Visit> QUESTIONS = new RecordCodec<>(Visit.class);
-  private static final RecordCodec<VisitReply> ANSWERS = new RecordCodec<>(VisitReply.class);
+  private static final RecordCodec<ShardRequest> QUESTIONS = new RecordCodec<>(ShardRequest.class);
+  private static final RecordCodec<ShardResponse> ANSWERS = new RecordCodec<>(ShardResponse.class);
   private static final Path KEPT = Path.of("src/test/resources/wire");
 
   private final Set<String> shapes = new TreeSet<>();
   private final Set<Type> seen = new HashSet<>();
 
-  static Stream<Visit.Question> questions() {
+  static Stream<ShardRequest.Body> questions() {
     Command.Put put =
         new Command.Put(Key.of("k"), Value.of("v"), 1, new Precondition.RevisionIn(List.of(2L)), 3);
     return Stream.of(
-        new Visit.Request(
-            new Sender(null, 4, new RequestTrace("r", null, false)),
-            new StoreCall.Batch(List.of(put), new RequestId("c", 5))),
-        new Visit.Step(
-            new Command.ForShards(new ShardStep.Place(1, Map.of("n1", "a:1", "n2", "b:2")))),
-        new Visit.TakeClaim(new ClaimStep.Take(new UUID(6, 7), 8, KeyRanges.ALL), List.of(9L)));
+        new ShardRequest.Execute(
+            new RequestContext(null, 4, new RequestTrace("r", null, false)),
+            new KvRequest.Batch(List.of(put), new RequestId("c", 5))),
+        new ShardRequest.Propose(
+            new Command.ShardOp(new ShardCommand.SetReplicas(1, Map.of("n1", "a:1", "n2", "b:2")))),
+        new ShardRequest.PrepareAndRead(
+            new TwoPhaseCommand.Prepare(new UUID(6, 7), 8, KeyRanges.ALL), List.of(9L)));
   }
 
   @ParameterizedTest
   @MethodSource("questions")
-  void aMessageArrivesWholeOrNotAtAll(Visit.Question question) throws MalformedBytesException {
-    Visit visit = new Visit(3, question);
+  void aMessageArrivesWholeOrNotAtAll(ShardRequest.Body question) throws MalformedBytesException {
+    ShardRequest visit = new ShardRequest(3, question);
     byte[] bytes = QUESTIONS.encode(visit);
     assertEquals(visit, QUESTIONS.decode(ByteBuffer.wrap(bytes)));
     for (int length = 0; length < bytes.length; length++) {
@@ -83,9 +84,10 @@ final class RecordCodecTest {
     for (String line : Files.readAllLines(file)) {
       written.add(
           switch (decode(line)) {
-            case Visit request -> "request " + HexFormat.of().formatHex(QUESTIONS.encode(request));
+            case ShardRequest request ->
+                "request " + HexFormat.of().formatHex(QUESTIONS.encode(request));
             case Object response ->
-                "response " + HexFormat.of().formatHex(ANSWERS.encode((VisitReply) response));
+                "response " + HexFormat.of().formatHex(ANSWERS.encode((ShardResponse) response));
           });
     }
     if (Boolean.getBoolean("raftkv.rewrite")) {
@@ -136,8 +138,8 @@ final class RecordCodecTest {
   /** The order of components is the format. Bytes alone do not show a swap of two of one type. */
   @Test
   void messagesKeepTheirShapes() throws IOException {
-    walk(Visit.class);
-    walk(VisitReply.class);
+    walk(ShardRequest.class);
+    walk(ShardResponse.class);
     Path file = KEPT.resolve("shapes.txt");
     for (String known : Files.readAllLines(file)) {
       assertTrue(
@@ -155,10 +157,10 @@ final class RecordCodecTest {
     if (!seen.add(type)) {
       return;
     }
-    Form form = Form.of(type);
+    TypeCodec form = TypeCodec.of(type);
     if (type instanceof ParameterizedType generic) {
       Stream.of(generic.getActualTypeArguments()).forEach(this::walk);
-    } else if (type instanceof Class<?> one && form instanceof ChoiceForm) {
+    } else if (type instanceof Class<?> one && form instanceof SealedTypeCodec) {
       Stream.of(one.getPermittedSubclasses()).forEach(this::walk);
     } else if (type instanceof Class<?> one && one.isEnum()) {
       Stream.of(one.getEnumConstants())

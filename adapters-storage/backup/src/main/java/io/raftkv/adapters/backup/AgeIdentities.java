@@ -68,7 +68,7 @@ public final class AgeIdentities {
 
   private static RecipientStanzaReader reader(Path file, String key)
       throws MalformedBytesException {
-    Optional<String> kind = OtherAgeKeys.kind(key);
+    Optional<String> kind = UnsupportedAgeKeys.kind(key);
     if (kind.isPresent()) {
       throw new MalformedBytesException(
           file
@@ -77,13 +77,16 @@ public final class AgeIdentities {
               + " are not supported; decrypt the backup by age -d -i "
               + file
               + " -o PLAIN BACKUP, and use PLAIN; for new backups, create a key by "
-              + OtherAgeKeys.COMMAND);
+              + UnsupportedAgeKeys.COMMAND);
     }
     try {
       return X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(key);
     } catch (GeneralSecurityException | RuntimeException e) { // the library throws many kinds
       throw new MalformedBytesException(
-          file + " must hold AGE-SECRET-KEY-1... lines, as " + OtherAgeKeys.COMMAND + " writes");
+          file
+              + " must hold AGE-SECRET-KEY-1... lines, as "
+              + UnsupportedAgeKeys.COMMAND
+              + " writes");
     }
   }
 

@@ -37,9 +37,11 @@ public record AgeRecipients(List<String> keys) {
       return new AgeRecipients(List.of());
     }
     String expected =
-        "public keys of age with commas between, age1..., as " + OtherAgeKeys.COMMAND + " prints";
+        "public keys of age with commas between, age1..., as "
+            + UnsupportedAgeKeys.COMMAND
+            + " prints";
     for (String key : recipients.keys()) {
-      Optional<String> kind = OtherAgeKeys.kind(key);
+      Optional<String> kind = UnsupportedAgeKeys.kind(key);
       if (kind.isPresent()) {
         throw new IllegalArgumentException(expected + " (" + kind.get() + " are not supported)");
       }

@@ -10,7 +10,7 @@ import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
-import io.raftkv.application.port.BackupPlace;
+import io.raftkv.application.port.BackupStore;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,11 +52,11 @@ final class FailedUploadTest {
   private S3Client s3;
 
   @Mock private S3Access access;
-  private BackupPlace place;
+  private BackupStore place;
 
   @BeforeEach
   void open() {
-    place = PlaceAddress.parse("s3://backups/prod").open(access);
+    place = BackupLocation.parse("s3://backups/prod").open(access);
     when(access.client()).thenReturn(s3);
   }
 

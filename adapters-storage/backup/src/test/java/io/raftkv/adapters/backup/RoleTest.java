@@ -84,7 +84,7 @@ final class RoleTest {
     settings.forEach(System::setProperty);
     try {
       S3Access access = S3Access.of(url, "", Optional.empty());
-      assertEquals(List.of(), PlaceAddress.parse("s3://backups/prod").open(access).list());
+      assertEquals(List.of(), BackupLocation.parse("s3://backups/prod").open(access).list());
     } finally {
       server.stop(0);
     }

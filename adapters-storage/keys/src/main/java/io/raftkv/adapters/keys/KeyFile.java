@@ -19,7 +19,7 @@ record KeyFile(String path) implements SourceAddress {
   }
 
   @Override
-  public MasterKeys open(Variables variables) {
+  public MasterKeys open(KeyEnvironment variables) {
     return new LocalKeys(this, this::read);
   }
 

@@ -46,7 +46,7 @@ public record KeySources(List<String> addresses) {
    * @param environment the environment variables, with keys and with the settings of the services
    */
   public MasterKeys open(Map<String, String> environment) {
-    Variables variables = new Variables(environment);
+    KeyEnvironment variables = new KeyEnvironment(environment);
     return new SourceChain(
         addresses.stream().map(address -> SourceAddress.parse(address).open(variables)).toList());
   }

@@ -21,7 +21,7 @@ record KeyVariable(String name) implements SourceAddress {
   }
 
   @Override
-  public MasterKeys open(Variables variables) {
+  public MasterKeys open(KeyEnvironment variables) {
     return new LocalKeys(this, () -> read(variables.get(name).orElse("")));
   }
 

@@ -45,7 +45,7 @@ record KmsAddress(String key, Optional<String> region, Optional<String> keyId)
   }
 
   @Override
-  public MasterKeys open(Variables variables) {
+  public MasterKeys open(KeyEnvironment variables) {
     return new KmsKeys(this, variables);
   }
 

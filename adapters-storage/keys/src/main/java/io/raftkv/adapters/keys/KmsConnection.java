@@ -42,7 +42,7 @@ final class KmsConnection {
   private final KmsAddress address;
   private final KmsClient client;
 
-  KmsConnection(KmsAddress address, Variables variables) throws IOException {
+  KmsConnection(KmsAddress address, KeyEnvironment variables) throws IOException {
     this.address = address;
     KmsClientBuilder builder =
         KmsClient.builder()
@@ -88,7 +88,7 @@ final class KmsConnection {
     }
   }
 
-  private static Optional<URI> endpoint(Variables variables) throws IOException {
+  private static Optional<URI> endpoint(KeyEnvironment variables) throws IOException {
     String name =
         variables.get("AWS_ENDPOINT_URL_KMS").isPresent()
             ? "AWS_ENDPOINT_URL_KMS"
@@ -108,7 +108,7 @@ final class KmsConnection {
     }
   }
 
-  private static Optional<AwsCredentials> credentials(Variables variables) {
+  private static Optional<AwsCredentials> credentials(KeyEnvironment variables) {
     Optional<String> id = variables.get("AWS_ACCESS_KEY_ID");
     Optional<String> secret = variables.get("AWS_SECRET_ACCESS_KEY");
     Optional<String> session = variables.get("AWS_SESSION_TOKEN");

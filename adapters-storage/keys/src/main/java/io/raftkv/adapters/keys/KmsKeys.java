@@ -8,10 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** The master keys of AWS KMS. The SDK's classes are loaded by the first call that needs KMS. */
 final class KmsKeys implements MasterKeys {
   private final KmsAddress address;
-  private final Variables variables;
+  private final KeyEnvironment variables;
   private @Nullable KmsConnection connection;
 
-  KmsKeys(KmsAddress address, Variables variables) {
+  KmsKeys(KmsAddress address, KeyEnvironment variables) {
     this.address = address;
     this.variables = variables;
   }

@@ -5,7 +5,7 @@ import io.raftkv.application.port.MasterKeys;
 /** The address of one source of master keys. Its text contains no secret. */
 interface SourceAddress {
   /** Returns the source, without any I/O. */
-  MasterKeys open(Variables variables);
+  MasterKeys open(KeyEnvironment variables);
 
   /**
    * Parses an address.

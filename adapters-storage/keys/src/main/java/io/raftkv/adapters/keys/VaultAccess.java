@@ -19,9 +19,9 @@ import javax.net.ssl.TrustManagerFactory;
 final class VaultAccess {
   private static final Pattern WORD = Pattern.compile("[!-~]+");
 
-  private final Variables variables;
+  private final KeyEnvironment variables;
 
-  VaultAccess(Variables variables) {
+  VaultAccess(KeyEnvironment variables) {
     this.variables = variables;
   }
 

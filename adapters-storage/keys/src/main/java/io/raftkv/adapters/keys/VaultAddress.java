@@ -59,7 +59,7 @@ record VaultAddress(String server, String mount, String key) implements SourceAd
   }
 
   @Override
-  public MasterKeys open(Variables variables) {
+  public MasterKeys open(KeyEnvironment variables) {
     return new VaultKeys(this, new VaultAccess(variables));
   }
 

@@ -13,8 +13,8 @@ import com.sun.net.httpserver.HttpsServer;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.MasterKeys.Wrapped;
 import io.raftkv.testkit.keys.MasterKeysContract;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -162,10 +162,10 @@ final class VaultKeysTest extends MasterKeysContract {
 
   @Test
   void trustsOnlyTheGivenAuthorities() throws IOException {
-    TestAuthority authority = TestAuthority.named("vault");
+    TestCa authority = TestCa.named("vault");
     HttpsServer server = HttpsServer.create();
     server.setHttpsConfigurator(
-        new HttpsConfigurator(authority.context(authority.issue(CertificateWish.server()))));
+        new HttpsConfigurator(authority.context(authority.issue(CertificateSpec.server()))));
     Path file = folder.resolve("ca.pem");
     try (VaultStandIn secure = new VaultStandIn(server)) {
       assertWrapFails(open(secure.url() + PATH), "TLS with Vault failed");
@@ -173,7 +173,7 @@ final class VaultKeysTest extends MasterKeysContract {
       MasterKeys keys = open(secure.url() + PATH);
       Files.writeString(file, "");
       assertWrapFails(keys, "the VAULT_CACERT file " + file + " must contain certificates");
-      String stranger = TestAuthority.named("stranger").text();
+      String stranger = TestCa.named("stranger").text();
       Files.writeString(file, stranger);
       assertWrapFails(keys, "TLS with Vault failed");
       assertEquals(

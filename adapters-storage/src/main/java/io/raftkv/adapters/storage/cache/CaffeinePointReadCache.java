@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CaffeinePointReadCache implements PointReadCache {
   private final Caffeine<Object, Object> builder;
-  private final RecentReads reads;
+  private final AdmissionFilter reads;
 
   /**
    * The cache in use. A new one takes its place when the key space is replaced. A load under way
@@ -59,7 +59,7 @@ public final class CaffeinePointReadCache implements PointReadCache {
     if (!timeToLive.isZero()) {
       builder.expireAfterWrite(timeToLive);
     }
-    reads = new RecentReads(maxEntries);
+    reads = new AdmissionFilter(maxEntries);
     generation = new Generation(builder.build(), CacheStats.empty());
   }
 

@@ -156,7 +156,7 @@ public final class DataKeys implements BatchCipher {
 
   private static OutputStream writing(
       DataKey key, MasterKeys.@Nullable Wrapped wrapped, OutputStream out) throws IOException {
-    return new Chunks(FileHeader.write(key, wrapped, out), key).writing(out);
+    return new EncryptedChunks(FileHeader.write(key, wrapped, out), key).writing(out);
   }
 
   /**
@@ -177,7 +177,7 @@ public final class DataKeys implements BatchCipher {
       MasterKeys.Wrapped wrapped = header.read(in);
       DataKey key =
           wrapped == null ? find(header.dataKeyId(), name) : DataKey.unwrap(wrapped, masters, name);
-      return new Chunks(header, key).reading(in);
+      return new EncryptedChunks(header, key).reading(in);
     } catch (IOException | MissingKeyException e) {
       in.close();
       throw e;

@@ -3,9 +3,9 @@ package io.raftkv.adapters.storage.codec;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Actor;
 import io.raftkv.domain.access.ApiKey;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.Credential;
-import io.raftkv.domain.access.CredentialDemand;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.User;
@@ -51,7 +51,7 @@ final class AccessCodec {
 
   private AccessCodec() {}
 
-  static int size(Authority authority) {
+  static int size(AuthContext authority) {
     return ID_BYTES
         + 1
         + switch (authority.actor().credential()) {
@@ -62,12 +62,12 @@ final class AccessCodec {
         + 8;
   }
 
-  static void encode(Authority authority, ByteBuffer out) {
-    DirectoryCodec.put(authority.actor().userId(), out);
+  static void encode(AuthContext authority, ByteBuffer out) {
+    AuthStateCodec.put(authority.actor().userId(), out);
     switch (authority.actor().credential()) {
-      case Credential.Key(UUID id) -> DirectoryCodec.put(id, out.put(KEY));
+      case Credential.Key(UUID id) -> AuthStateCodec.put(id, out.put(KEY));
       case Credential.Token(UUID id, long epoch) -> {
-        DirectoryCodec.put(id, out.put(TOKEN));
+        AuthStateCodec.put(id, out.put(TOKEN));
         out.putLong(epoch);
       }
       case Credential.Certificate _ -> out.put(CERTIFICATE);
@@ -75,52 +75,51 @@ final class AccessCodec {
     out.putLong(authority.directoryRevision());
   }
 
-  /** Reads an authority; throws as {@link DirectoryCodec#decode}. */
-  static Authority authority(ByteBuffer in) {
-    UUID userId = DirectoryCodec.id(in);
+  /** Reads an authority; throws as {@link AuthStateCodec#decode}. */
+  static AuthContext authority(ByteBuffer in) {
+    UUID userId = AuthStateCodec.id(in);
     byte tag = in.get();
     Credential credential =
         switch (tag) {
-          case KEY -> new Credential.Key(DirectoryCodec.id(in));
-          case TOKEN -> new Credential.Token(DirectoryCodec.id(in), in.getLong());
+          case KEY -> new Credential.Key(AuthStateCodec.id(in));
+          case TOKEN -> new Credential.Token(AuthStateCodec.id(in), in.getLong());
           case CERTIFICATE -> new Credential.Certificate();
           default -> throw new IllegalArgumentException("unknown credential " + tag);
         };
-    return new Authority(new Actor(userId, credential), in.getLong());
+    return new AuthContext(new Actor(userId, credential), in.getLong());
   }
 
   static int size(AccessChange change) {
     return 1
         + switch (change) {
           case AccessChange.CreateFirstAdmin(User admin, ApiKey key) ->
-              DirectoryCodec.size(admin) + 1 + (key == null ? 0 : DirectoryCodec.size(key));
-          case AccessChange.AddUser(User user) -> DirectoryCodec.size(user);
-          case AccessChange.ResetAdmin(User admin) -> DirectoryCodec.size(admin);
+              AuthStateCodec.size(admin) + 1 + (key == null ? 0 : AuthStateCodec.size(key));
+          case AccessChange.AddUser(User user) -> AuthStateCodec.size(user);
+          case AccessChange.ResetAdmin(User admin) -> AuthStateCodec.size(admin);
           case AccessChange.DeleteUser _, AccessChange.DeleteKey _ -> ID_BYTES;
           case AccessChange.SetRole _, AccessChange.SetDisabled _ -> ID_BYTES + 1 + 8;
-          case AccessChange.SetScope set -> ID_BYTES + DirectoryCodec.size(set.scope()) + 8;
+          case AccessChange.SetScope set -> ID_BYTES + AuthStateCodec.size(set.scope()) + 8;
           case AccessChange.SetPassword set ->
-              ID_BYTES + DirectoryCodec.size(set.passwordHash()) + 16;
-          case AccessChange.AddKey(ApiKey key) -> DirectoryCodec.size(key);
+              ID_BYTES + AuthStateCodec.size(set.passwordHash()) + 16;
+          case AccessChange.AddKey(ApiKey key) -> AuthStateCodec.size(key);
           case AccessChange.Revoke _ -> 2 * ID_BYTES + 8;
-          case AccessChange.NoteUse note -> 4 + (ID_BYTES + 8) * note.uses().size();
-          case AccessChange.ForRoles forRoles -> size(forRoles);
+          case AccessChange.RecordKeyUse note -> 4 + (ID_BYTES + 8) * note.uses().size();
+          case AccessChange.RoleChange forRoles -> size(forRoles);
         };
   }
 
-  private static int size(AccessChange.ForRoles change) {
+  private static int size(AccessChange.RoleChange change) {
     return switch (change) {
-      case AccessChange.AddRole(NamedRole role) -> DirectoryCodec.size(role);
-      case AccessChange.DeleteRole(String name) -> DirectoryCodec.size(name);
+      case AccessChange.AddRole(NamedRole role) -> AuthStateCodec.size(role);
+      case AccessChange.DeleteRole(String name) -> AuthStateCodec.size(name);
       case AccessChange.GrantPermission(String role, Permission permission) ->
-          DirectoryCodec.size(role) + DirectoryCodec.size(permission);
+          AuthStateCodec.size(role) + AuthStateCodec.size(permission);
       case AccessChange.RevokePermission(String role, KeyRange range) ->
-          DirectoryCodec.size(role) + RangeCodec.size(range);
-      case AccessChange.GrantRole grant -> ID_BYTES + DirectoryCodec.size(grant.role()) + 8;
-      case AccessChange.RevokeRole revoke -> ID_BYTES + DirectoryCodec.size(revoke.role()) + 8;
-      case AccessChange.DemandCredentials demand ->
-          DirectoryCodec.size(demand.demand().tokenSecret());
-      case AccessChange.EndDemand _ -> 0;
+          AuthStateCodec.size(role) + RangeCodec.size(range);
+      case AccessChange.GrantRole grant -> ID_BYTES + AuthStateCodec.size(grant.role()) + 8;
+      case AccessChange.RevokeRole revoke -> ID_BYTES + AuthStateCodec.size(revoke.role()) + 8;
+      case AccessChange.EnableAuth demand -> AuthStateCodec.size(demand.demand().tokenSecret());
+      case AccessChange.DisableAuth _ -> 0;
     };
   }
 
@@ -128,114 +127,114 @@ final class AccessCodec {
     switch (change) {
       case AccessChange.CreateFirstAdmin(User admin, ApiKey key) ->
           putFirstAdmin(admin, key, out.put(CREATE_FIRST_ADMIN));
-      case AccessChange.AddUser(User user) -> DirectoryCodec.put(user, out.put(ADD_USER));
-      case AccessChange.ResetAdmin(User admin) -> DirectoryCodec.put(admin, out.put(RESET_ADMIN));
-      case AccessChange.DeleteUser(UUID id) -> DirectoryCodec.put(id, out.put(DELETE_USER));
+      case AccessChange.AddUser(User user) -> AuthStateCodec.put(user, out.put(ADD_USER));
+      case AccessChange.ResetAdmin(User admin) -> AuthStateCodec.put(admin, out.put(RESET_ADMIN));
+      case AccessChange.DeleteUser(UUID id) -> AuthStateCodec.put(id, out.put(DELETE_USER));
       case AccessChange.SetRole set -> {
-        DirectoryCodec.put(set.userId(), out.put(SET_ROLE));
+        AuthStateCodec.put(set.userId(), out.put(SET_ROLE));
         out.put((byte) set.role().level());
         out.putLong(set.atMillis());
       }
       case AccessChange.SetScope set -> {
-        DirectoryCodec.put(set.userId(), out.put(SET_SCOPE));
-        DirectoryCodec.put(set.scope(), out);
+        AuthStateCodec.put(set.userId(), out.put(SET_SCOPE));
+        AuthStateCodec.put(set.scope(), out);
         out.putLong(set.atMillis());
       }
       case AccessChange.SetDisabled set -> {
-        DirectoryCodec.put(set.userId(), out.put(SET_DISABLED));
+        AuthStateCodec.put(set.userId(), out.put(SET_DISABLED));
         out.put((byte) (set.disabled() ? 1 : 0)).putLong(set.atMillis());
       }
       case AccessChange.SetPassword set -> {
-        DirectoryCodec.put(set.userId(), out.put(SET_PASSWORD));
-        DirectoryCodec.put(set.passwordHash(), out);
+        AuthStateCodec.put(set.userId(), out.put(SET_PASSWORD));
+        AuthStateCodec.put(set.passwordHash(), out);
         out.putLong(set.epoch()).putLong(set.atMillis());
       }
-      case AccessChange.AddKey(ApiKey key) -> DirectoryCodec.put(key, out.put(ADD_KEY));
-      case AccessChange.DeleteKey(UUID id) -> DirectoryCodec.put(id, out.put(DELETE_KEY));
-      case AccessChange.Revoke revoke -> DirectoryCodec.put(revoke.token(), out.put(REVOKE));
-      case AccessChange.NoteUse note -> {
+      case AccessChange.AddKey(ApiKey key) -> AuthStateCodec.put(key, out.put(ADD_KEY));
+      case AccessChange.DeleteKey(UUID id) -> AuthStateCodec.put(id, out.put(DELETE_KEY));
+      case AccessChange.Revoke revoke -> AuthStateCodec.put(revoke.token(), out.put(REVOKE));
+      case AccessChange.RecordKeyUse note -> {
         out.put(NOTE_USE).putInt(note.uses().size());
         for (AccessChange.Use use : note.uses()) {
-          DirectoryCodec.put(use.keyId(), out);
+          AuthStateCodec.put(use.keyId(), out);
           out.putLong(use.atMillis());
         }
       }
-      case AccessChange.ForRoles forRoles -> encode(forRoles, out);
+      case AccessChange.RoleChange forRoles -> encode(forRoles, out);
     }
   }
 
-  private static void encode(AccessChange.ForRoles change, ByteBuffer out) {
+  private static void encode(AccessChange.RoleChange change, ByteBuffer out) {
     switch (change) {
-      case AccessChange.AddRole(NamedRole role) -> DirectoryCodec.put(role, out.put(ADD_ROLE));
-      case AccessChange.DeleteRole(String name) -> DirectoryCodec.put(name, out.put(DELETE_ROLE));
+      case AccessChange.AddRole(NamedRole role) -> AuthStateCodec.put(role, out.put(ADD_ROLE));
+      case AccessChange.DeleteRole(String name) -> AuthStateCodec.put(name, out.put(DELETE_ROLE));
       case AccessChange.GrantPermission(String role, Permission permission) -> {
-        DirectoryCodec.put(role, out.put(GRANT_PERMISSION));
-        DirectoryCodec.put(permission, out);
+        AuthStateCodec.put(role, out.put(GRANT_PERMISSION));
+        AuthStateCodec.put(permission, out);
       }
       case AccessChange.RevokePermission(String role, KeyRange range) -> {
-        DirectoryCodec.put(role, out.put(REVOKE_PERMISSION));
+        AuthStateCodec.put(role, out.put(REVOKE_PERMISSION));
         RangeCodec.encode(range, out);
       }
       case AccessChange.GrantRole grant -> {
-        DirectoryCodec.put(grant.userId(), out.put(GRANT_ROLE));
-        DirectoryCodec.put(grant.role(), out);
+        AuthStateCodec.put(grant.userId(), out.put(GRANT_ROLE));
+        AuthStateCodec.put(grant.role(), out);
         out.putLong(grant.atMillis());
       }
       case AccessChange.RevokeRole revoke -> {
-        DirectoryCodec.put(revoke.userId(), out.put(REVOKE_ROLE));
-        DirectoryCodec.put(revoke.role(), out);
+        AuthStateCodec.put(revoke.userId(), out.put(REVOKE_ROLE));
+        AuthStateCodec.put(revoke.role(), out);
         out.putLong(revoke.atMillis());
       }
-      case AccessChange.DemandCredentials demand ->
-          DirectoryCodec.put(demand.demand().tokenSecret(), out.put(DEMAND_CREDENTIALS));
-      case AccessChange.EndDemand _ -> out.put(END_DEMAND);
+      case AccessChange.EnableAuth demand ->
+          AuthStateCodec.put(demand.demand().tokenSecret(), out.put(DEMAND_CREDENTIALS));
+      case AccessChange.DisableAuth _ -> out.put(END_DEMAND);
     }
   }
 
   private static void putFirstAdmin(User admin, @Nullable ApiKey key, ByteBuffer out) {
-    DirectoryCodec.put(admin, out);
+    AuthStateCodec.put(admin, out);
     out.put((byte) (key == null ? 0 : 1));
     if (key != null) {
-      DirectoryCodec.put(key, out);
+      AuthStateCodec.put(key, out);
     }
   }
 
-  /** Reads a change of the directory; throws as {@link DirectoryCodec#decode}. */
+  /** Reads a change of the directory; throws as {@link AuthStateCodec#decode}. */
   static AccessChange change(ByteBuffer in) {
     byte tag = in.get();
     return switch (tag) {
       case CREATE_FIRST_ADMIN ->
           new AccessChange.CreateFirstAdmin(
-              DirectoryCodec.user(in), flag(in) ? DirectoryCodec.apiKey(in) : null);
-      case RESET_ADMIN -> new AccessChange.ResetAdmin(DirectoryCodec.user(in));
-      case ADD_USER -> new AccessChange.AddUser(DirectoryCodec.user(in));
-      case DELETE_USER -> new AccessChange.DeleteUser(DirectoryCodec.id(in));
+              AuthStateCodec.user(in), flag(in) ? AuthStateCodec.apiKey(in) : null);
+      case RESET_ADMIN -> new AccessChange.ResetAdmin(AuthStateCodec.user(in));
+      case ADD_USER -> new AccessChange.AddUser(AuthStateCodec.user(in));
+      case DELETE_USER -> new AccessChange.DeleteUser(AuthStateCodec.id(in));
       case SET_ROLE ->
-          new AccessChange.SetRole(DirectoryCodec.id(in), DirectoryCodec.role(in), in.getLong());
+          new AccessChange.SetRole(AuthStateCodec.id(in), AuthStateCodec.role(in), in.getLong());
       case SET_SCOPE ->
-          new AccessChange.SetScope(DirectoryCodec.id(in), DirectoryCodec.scope(in), in.getLong());
+          new AccessChange.SetScope(AuthStateCodec.id(in), AuthStateCodec.scope(in), in.getLong());
       case SET_DISABLED ->
-          new AccessChange.SetDisabled(DirectoryCodec.id(in), flag(in), in.getLong());
+          new AccessChange.SetDisabled(AuthStateCodec.id(in), flag(in), in.getLong());
       case SET_PASSWORD ->
           new AccessChange.SetPassword(
-              DirectoryCodec.id(in), DirectoryCodec.text(in), in.getLong(), in.getLong());
-      case ADD_KEY -> new AccessChange.AddKey(DirectoryCodec.apiKey(in));
-      case DELETE_KEY -> new AccessChange.DeleteKey(DirectoryCodec.id(in));
-      case REVOKE -> new AccessChange.Revoke(DirectoryCodec.revokedToken(in));
+              AuthStateCodec.id(in), AuthStateCodec.text(in), in.getLong(), in.getLong());
+      case ADD_KEY -> new AccessChange.AddKey(AuthStateCodec.apiKey(in));
+      case DELETE_KEY -> new AccessChange.DeleteKey(AuthStateCodec.id(in));
+      case REVOKE -> new AccessChange.Revoke(AuthStateCodec.revokedToken(in));
       case NOTE_USE -> noteUse(in);
-      case ADD_ROLE -> new AccessChange.AddRole(DirectoryCodec.namedRole(in));
-      case DELETE_ROLE -> new AccessChange.DeleteRole(DirectoryCodec.text(in));
+      case ADD_ROLE -> new AccessChange.AddRole(AuthStateCodec.namedRole(in));
+      case DELETE_ROLE -> new AccessChange.DeleteRole(AuthStateCodec.text(in));
       case GRANT_PERMISSION ->
-          new AccessChange.GrantPermission(DirectoryCodec.text(in), DirectoryCodec.permission(in));
+          new AccessChange.GrantPermission(AuthStateCodec.text(in), AuthStateCodec.permission(in));
       case REVOKE_PERMISSION ->
-          new AccessChange.RevokePermission(DirectoryCodec.text(in), RangeCodec.decode(in));
+          new AccessChange.RevokePermission(AuthStateCodec.text(in), RangeCodec.decode(in));
       case GRANT_ROLE ->
-          new AccessChange.GrantRole(DirectoryCodec.id(in), DirectoryCodec.text(in), in.getLong());
+          new AccessChange.GrantRole(AuthStateCodec.id(in), AuthStateCodec.text(in), in.getLong());
       case REVOKE_ROLE ->
-          new AccessChange.RevokeRole(DirectoryCodec.id(in), DirectoryCodec.text(in), in.getLong());
+          new AccessChange.RevokeRole(AuthStateCodec.id(in), AuthStateCodec.text(in), in.getLong());
       case DEMAND_CREDENTIALS ->
-          new AccessChange.DemandCredentials(new CredentialDemand(DirectoryCodec.text(in)));
-      case END_DEMAND -> new AccessChange.EndDemand();
+          new AccessChange.EnableAuth(new AuthEnabled(AuthStateCodec.text(in)));
+      case END_DEMAND -> new AccessChange.DisableAuth();
       default -> throw new IllegalArgumentException("unknown change of the directory " + tag);
     };
   }
@@ -255,8 +254,8 @@ final class AccessCodec {
     }
     List<AccessChange.Use> uses = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      uses.add(new AccessChange.Use(DirectoryCodec.id(in), in.getLong()));
+      uses.add(new AccessChange.Use(AuthStateCodec.id(in), in.getLong()));
     }
-    return new AccessChange.NoteUse(uses);
+    return new AccessChange.RecordKeyUse(uses);
   }
 }

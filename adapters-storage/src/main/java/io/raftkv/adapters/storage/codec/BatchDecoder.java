@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.codec;
 
 import io.raftkv.application.port.NewerFormatException;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Comparison;
@@ -80,26 +80,26 @@ public final class BatchDecoder {
       case BatchEncoder.SET_DEADLINE -> new Command.SetDeadline(key(), in.getLong());
       case BatchEncoder.ONCE, BatchEncoder.FENCED_ONCE -> once(tag);
       case BatchEncoder.BY -> {
-        Authority authority = checked(() -> AccessCodec.authority(in));
+        AuthContext authority = checked(() -> AccessCodec.authority(in));
         byte inner = in.get();
         if (inner == BatchEncoder.BY || isInternal(inner)) {
           throw malformed("a command that no user can send, in a user's name");
         }
-        yield new Command.SentBy(authority, command(inner));
+        yield new Command.Authenticated(authority, command(inner));
       }
       case BatchEncoder.CHANGE_ACCESS ->
           new Command.ChangeAccess(checked(() -> AccessCodec.change(in)));
       case BatchEncoder.EXPIRE -> {
         int count = count(3 + 8);
-        List<Command.Lapsed> lapsed = new ArrayList<>(count);
+        List<Command.ExpiredKey> lapsed = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
-          lapsed.add(new Command.Lapsed(key(), in.getLong()));
+          lapsed.add(new Command.ExpiredKey(key(), in.getLong()));
         }
         yield new Command.Expire(lapsed);
       }
-      case BatchEncoder.NAME_STORE -> checked(() -> new Command.NameStore(in.getLong()));
-      case BatchEncoder.FOR_SHARDS -> checked(() -> new Command.ForShards(ShardCodec.step(in)));
-      case BatchEncoder.FOR_CLAIMS -> checked(() -> new Command.ForClaims(ClaimCodec.step(in)));
+      case BatchEncoder.NAME_STORE -> checked(() -> new Command.SetStoreId(in.getLong()));
+      case BatchEncoder.FOR_SHARDS -> checked(() -> new Command.ShardOp(ShardCodec.step(in)));
+      case BatchEncoder.FOR_CLAIMS -> checked(() -> new Command.TwoPhaseOp(IntentCodec.step(in)));
       case BatchEncoder.GRANT_LEASE, BatchEncoder.GRANT_OWNED_LEASE -> checked(() -> grant(tag));
       case BatchEncoder.REVOKE_LEASE -> new Command.RevokeLease(in.getLong());
       case BatchEncoder.END_LEASES -> {
@@ -122,7 +122,7 @@ public final class BatchDecoder {
                       in.getLong()));
       case BatchEncoder.ORDERED_TXN -> orderedTxn();
       case BatchEncoder.COMPACT -> checked(() -> new Command.Compact(in.getLong()));
-      case BatchEncoder.LEAP_AHEAD -> checked(() -> new Command.LeapAhead(in.getLong()));
+      case BatchEncoder.LEAP_AHEAD -> checked(() -> new Command.BumpRevision(in.getLong()));
       default -> throw malformed("unknown command " + tag);
     };
   }
@@ -146,7 +146,7 @@ public final class BatchDecoder {
         || isInternal(inner)) {
       throw malformed("a command that cannot have a request id");
     }
-    return new Command.Once(id, command(inner), fence);
+    return new Command.Idempotent(id, command(inner), fence);
   }
 
   private RequestId requestId() throws MalformedBatchException {
@@ -168,7 +168,7 @@ public final class BatchDecoder {
   private Command orderedTxn() throws MalformedBatchException {
     int keysAtMost = in.getInt();
     try {
-      return new Command.OrderedTxn(BranchesCodec.decode(in, this::put), keysAtMost);
+      return new Command.OrderedTxn(TxnTreeCodec.decode(in, this::put), keysAtMost);
     } catch (IllegalArgumentException e) {
       throw malformed(String.valueOf(e.getMessage()));
     }

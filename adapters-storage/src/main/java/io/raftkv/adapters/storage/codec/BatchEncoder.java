@@ -73,27 +73,27 @@ public final class BatchEncoder {
             yield Math.addExact(size, ComparisonCodec.size(txn.comparisons()));
           }
           case Command.SetDeadline set -> size(set.key()) + 8;
-          case Command.Once(RequestId id, Command once, Fence fence) ->
+          case Command.Idempotent(RequestId id, Command once, Fence fence) ->
               size(id) + size(fence) + size(once);
-          case Command.SentBy by -> AccessCodec.size(by.authority()) + size(by.command());
+          case Command.Authenticated by -> AccessCodec.size(by.authority()) + size(by.command());
           case Command.ChangeAccess access -> AccessCodec.size(access.change());
           case Command.Expire expire -> {
             int size = 4;
-            for (Command.Lapsed lapsed : expire.lapsed()) {
+            for (Command.ExpiredKey lapsed : expire.lapsed()) {
               size = Math.addExact(size, size(lapsed.key()) + 8);
             }
             yield size;
           }
-          case Command.NameStore _ -> 8;
-          case Command.ForShards(var step) -> ShardCodec.size(step);
-          case Command.ForClaims(var step) -> ClaimCodec.size(step);
+          case Command.SetStoreId _ -> 8;
+          case Command.ShardOp(var step) -> ShardCodec.size(step);
+          case Command.TwoPhaseOp(var step) -> IntentCodec.size(step);
           case Command.GrantLease grant ->
               16 + (grant.owner() == null ? 0 : LeaseOwnerCodec.size(grant.owner()));
           case Command.RevokeLease _ -> 8;
           case Command.EndLeases end -> 12 + 16 * end.leases().size();
           case Command.DeleteRange delete -> RangeCodec.size(delete.ranges()) + 4 + 8 + 1 + 8;
-          case Command.OrderedTxn txn -> 4 + BranchesCodec.size(txn.branches());
-          case Command.Compact _, Command.LeapAhead _ -> 8;
+          case Command.OrderedTxn txn -> 4 + TxnTreeCodec.size(txn.branches());
+          case Command.Compact _, Command.BumpRevision _ -> 8;
         };
   }
 
@@ -148,14 +148,14 @@ public final class BatchEncoder {
         encode(set.key(), out.put(SET_DEADLINE));
         out.putLong(set.deadlineMillis());
       }
-      case Command.Once(RequestId id, Command once, Fence fence) -> {
+      case Command.Idempotent(RequestId id, Command once, Fence fence) -> {
         encode(id, out.put(fence == null ? ONCE : FENCED_ONCE));
         if (fence != null) {
           encode(fence, out);
         }
         encode(once, out);
       }
-      case Command.SentBy by -> {
+      case Command.Authenticated by -> {
         AccessCodec.encode(by.authority(), out.put(BY));
         encode(by.command(), out);
       }
@@ -177,9 +177,9 @@ public final class BatchEncoder {
             .putLong(delete.deletedBefore());
       }
       case Command.OrderedTxn txn ->
-          BranchesCodec.encode(txn.branches(), out.put(ORDERED_TXN).putInt(txn.keysAtMost()));
+          TxnTreeCodec.encode(txn.branches(), out.put(ORDERED_TXN).putInt(txn.keysAtMost()));
       case Command.Compact(long revision) -> out.put(COMPACT).putLong(revision);
-      case Command.LeapAhead(long above) -> out.put(LEAP_AHEAD).putLong(above);
+      case Command.BumpRevision(long above) -> out.put(LEAP_AHEAD).putLong(above);
     }
   }
 
@@ -216,14 +216,14 @@ public final class BatchEncoder {
     switch (command) {
       case Command.Expire expire -> {
         out.put(EXPIRE).putInt(expire.lapsed().size());
-        for (Command.Lapsed lapsed : expire.lapsed()) {
+        for (Command.ExpiredKey lapsed : expire.lapsed()) {
           encode(lapsed.key(), out);
           out.putLong(lapsed.revision());
         }
       }
-      case Command.NameStore(long id) -> out.put(NAME_STORE).putLong(id);
-      case Command.ForShards(var step) -> ShardCodec.encode(step, out.put(FOR_SHARDS));
-      case Command.ForClaims(var step) -> ClaimCodec.encode(step, out.put(FOR_CLAIMS));
+      case Command.SetStoreId(long id) -> out.put(NAME_STORE).putLong(id);
+      case Command.ShardOp(var step) -> ShardCodec.encode(step, out.put(FOR_SHARDS));
+      case Command.TwoPhaseOp(var step) -> IntentCodec.encode(step, out.put(FOR_CLAIMS));
       case Command.EndLeases(long term, List<Command.OverdueLease> leases) -> {
         out.put(END_LEASES).putLong(term).putInt(leases.size());
         leases.forEach(lease -> out.putLong(lease.id()).putLong(lease.grantIndex()));

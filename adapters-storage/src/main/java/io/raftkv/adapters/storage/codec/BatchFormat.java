@@ -3,11 +3,11 @@ package io.raftkv.adapters.storage.codec;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.User;
-import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Comparison;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.shard.ShardCommand;
 import java.util.Collection;
 
 /** The versions of the format of batches. Each batch has the oldest one that can express it. */
@@ -42,7 +42,7 @@ final class BatchFormat {
       return FIFTH;
     }
     if (batch.commands().stream()
-        .anyMatch(one -> one instanceof Command.ForShards || one instanceof Command.ForClaims)) {
+        .anyMatch(one -> one instanceof Command.ShardOp || one instanceof Command.TwoPhaseOp)) {
       return FOURTH;
     }
     if (batch.commands().stream().anyMatch(BatchFormat::needsThird)) {
@@ -53,19 +53,20 @@ final class BatchFormat {
 
   private static boolean needsSixth(Command command) {
     return switch (command) {
-      case Command.ForShards(ShardStep step) -> step instanceof ShardStep.RequireFences;
-      case Command.ForClaims(ClaimStep step) -> step instanceof ClaimStep.Remember;
-      case Command.SentBy by -> needsSixth(by.command());
-      case Command.Once once -> once.fence() != null;
+      case Command.ShardOp(ShardCommand step) -> step instanceof ShardCommand.RequireFences;
+      case Command.TwoPhaseOp(TwoPhaseCommand step) ->
+          step instanceof TwoPhaseCommand.RecordOutcome;
+      case Command.Authenticated by -> needsSixth(by.command());
+      case Command.Idempotent once -> once.fence() != null;
       default -> false;
     };
   }
 
   private static boolean needsFifth(Command command) {
     return switch (command) {
-      case Command.ForShards(ShardStep.KeepLapsed _) -> true;
-      case Command.ForShards(ShardStep step) -> ShardCodec.needsFifthFormat(step);
-      case Command.SentBy by -> needsFifth(by.command());
+      case Command.ShardOp(ShardCommand.KeepExpired _) -> true;
+      case Command.ShardOp(ShardCommand step) -> ShardCodec.needsFifthFormat(step);
+      case Command.Authenticated by -> needsFifth(by.command());
       case Command.GrantLease grant -> grant.owner() != null;
       default -> false;
     };
@@ -73,10 +74,10 @@ final class BatchFormat {
 
   private static boolean needsThird(Command command) {
     return switch (command) {
-      case Command.SentBy by -> needsThird(by.command());
+      case Command.Authenticated by -> needsThird(by.command());
       case Command.ChangeAccess(AccessChange change) ->
           switch (change) {
-            case AccessChange.ForRoles _ -> true;
+            case AccessChange.RoleChange _ -> true;
             case AccessChange.AddUser(User user) -> user.scope().root() != null;
             case AccessChange.SetScope set -> set.scope().root() != null;
             default -> false;
@@ -106,18 +107,18 @@ final class BatchFormat {
           txn.comparisons().stream().anyMatch(BatchFormat::needsSecond)
               || anyNeedsSecond(txn.then())
               || anyNeedsSecond(txn.otherwise());
-      case Command.Once once -> needsSecond(once.command());
-      case Command.SentBy by -> needsSecond(by.command());
-      case Command.ForLease _,
+      case Command.Idempotent once -> needsSecond(once.command());
+      case Command.Authenticated by -> needsSecond(by.command());
+      case Command.LeaseCommand _,
           Command.EndLeases _,
-          Command.ForShards _,
-          Command.ForClaims _,
+          Command.ShardOp _,
+          Command.TwoPhaseOp _,
           Command.DeleteRange _,
           Command.OrderedTxn _,
           Command.Compact _,
-          Command.LeapAhead _ ->
+          Command.BumpRevision _ ->
           true;
-      case Command.ChangeAccess _, Command.NameStore _ -> false;
+      case Command.ChangeAccess _, Command.SetStoreId _ -> false;
     };
   }
 

@@ -57,7 +57,7 @@ public final class OutcomeCodec {
           case Outcome.DeadlineSet _,
               Outcome.RequestForgotten _,
               Outcome.AccessChanged _,
-              Outcome.StoreNamed _ ->
+              Outcome.StoreIdSet _ ->
               8;
           case Outcome.AccessRefused _, Outcome.Denied _ -> 1;
           case Outcome.Expired _ -> 12;
@@ -67,8 +67,8 @@ public final class OutcomeCodec {
           case Outcome.LeasesEnded _ -> 16;
           case Outcome.RangeDeleted(long _, long _, Key next) ->
               17 + (next == null ? 0 : BatchEncoder.size(next));
-          case Outcome.TooManyKeys _, Outcome.Elsewhere _, Outcome.ShardStepRefused _ -> 0;
-          case Outcome.ShardStepDone _ -> 9;
+          case Outcome.TooManyKeys _, Outcome.WrongShard _, Outcome.ShardCommandRejected _ -> 0;
+          case Outcome.ShardCommandApplied _ -> 9;
           case Outcome.Compacted _, Outcome.AlreadyCompacted _, Outcome.RevisionNotReached _ -> 8;
           case Outcome.OrderedTxnApplied txn ->
               16 + txn.path().size() + Long.BYTES * txn.effects().size();
@@ -101,7 +101,7 @@ public final class OutcomeCodec {
       case Outcome.DeadlineSet(long revision) -> out.put(DEADLINE_SET).putLong(revision);
       case Outcome.Expired(long revision, int keys) ->
           out.put(EXPIRED).putLong(revision).putInt(keys);
-      case Outcome.StoreNamed(long id) -> out.put(STORE_NAMED).putLong(id);
+      case Outcome.StoreIdSet(long id) -> out.put(STORE_NAMED).putLong(id);
       case Outcome.PreconditionFailed(int change, long version, long revision) ->
           out.put(PRECONDITION_FAILED).putInt(change).putLong(version).putLong(revision);
       case Outcome.KeyNotFound _ -> out.put(KEY_NOT_FOUND);
@@ -123,10 +123,10 @@ public final class OutcomeCodec {
         }
       }
       case Outcome.TooManyKeys _ -> out.put(TOO_MANY_KEYS);
-      case Outcome.Elsewhere _ -> out.put(ELSEWHERE);
-      case Outcome.ShardStepDone(long number, boolean hasMore) ->
+      case Outcome.WrongShard _ -> out.put(ELSEWHERE);
+      case Outcome.ShardCommandApplied(long number, boolean hasMore) ->
           out.put(SHARD_STEP_DONE).putLong(number).put(flag(hasMore));
-      case Outcome.ShardStepRefused _ -> out.put(SHARD_STEP_REFUSED);
+      case Outcome.ShardCommandRejected _ -> out.put(SHARD_STEP_REFUSED);
       case Outcome.Compacted(long revision) -> out.put(COMPACTED).putLong(revision);
       case Outcome.AlreadyCompacted(long floor) -> out.put(ALREADY_COMPACTED).putLong(floor);
       case Outcome.RevisionNotReached(long revision) ->
@@ -167,7 +167,7 @@ public final class OutcomeCodec {
       }
       case DEADLINE_SET -> new Outcome.DeadlineSet(in.getLong());
       case EXPIRED -> new Outcome.Expired(in.getLong(), in.getInt());
-      case STORE_NAMED -> new Outcome.StoreNamed(in.getLong());
+      case STORE_NAMED -> new Outcome.StoreIdSet(in.getLong());
       case PRECONDITION_FAILED ->
           new Outcome.PreconditionFailed(in.getInt(), in.getLong(), in.getLong());
       case KEY_NOT_FOUND -> new Outcome.KeyNotFound();
@@ -185,9 +185,9 @@ public final class OutcomeCodec {
           new Outcome.RangeDeleted(
               in.getLong(), in.getLong(), in.get() == 0 ? null : RangeCodec.key(in));
       case TOO_MANY_KEYS -> new Outcome.TooManyKeys();
-      case ELSEWHERE -> new Outcome.Elsewhere();
-      case SHARD_STEP_DONE -> new Outcome.ShardStepDone(in.getLong(), in.get() != 0);
-      case SHARD_STEP_REFUSED -> new Outcome.ShardStepRefused();
+      case ELSEWHERE -> new Outcome.WrongShard();
+      case SHARD_STEP_DONE -> new Outcome.ShardCommandApplied(in.getLong(), in.get() != 0);
+      case SHARD_STEP_REFUSED -> new Outcome.ShardCommandRejected();
       case COMPACTED -> new Outcome.Compacted(in.getLong());
       case ALREADY_COMPACTED -> new Outcome.AlreadyCompacted(in.getLong());
       case REVISION_NOT_REACHED -> new Outcome.RevisionNotReached(in.getLong());

@@ -1,13 +1,13 @@
 package io.raftkv.adapters.storage.codec;
 
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.Arrival;
-import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.Shard;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.TransferredKey;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -44,140 +44,146 @@ final class ShardCodec {
 
   private ShardCodec() {}
 
-  static int size(ShardStep step) {
+  static int size(ShardCommand step) {
     return 1
         + switch (step) {
-          case ShardStep.Add(KeyRange range, var replicas, _) ->
+          case ShardCommand.Add(KeyRange range, var replicas, _) ->
               RangeCodec.size(range) + ShardEntryCodec.size(replicas);
-          case ShardStep.Advance _ -> 10;
-          case ShardStep.Place(_, var replicas) -> 8 + ShardEntryCodec.size(replicas);
-          case ShardStep.Remove _ -> 8;
-          case ShardStep.Merge _, ShardStep.Renumber _, ShardStep.Cancel _ -> 16;
-          case ShardStep.KeepTogether(var keys) -> 8 + RangeCodec.size(keys.range());
-          case ShardStep.LetSplit(KeyRange range) -> RangeCodec.size(range);
-          case ShardStep.Release release -> 17 + RangeCodec.size(release.range());
-          case ShardStep.Hold hold -> 25 + RangeCodec.size(hold.range());
-          case ShardStep.Discard discard -> 12 + RangeCodec.size(discard.range());
-          case ShardStep.Adopt adopt -> {
+          case ShardCommand.SetStage _ -> 10;
+          case ShardCommand.SetReplicas(_, var replicas) -> 8 + ShardEntryCodec.size(replicas);
+          case ShardCommand.Remove _ -> 8;
+          case ShardCommand.Merge _, ShardCommand.Renumber _, ShardCommand.Cancel _ -> 16;
+          case ShardCommand.KeepTogether(var keys) -> 8 + RangeCodec.size(keys.range());
+          case ShardCommand.AllowSplit(KeyRange range) -> RangeCodec.size(range);
+          case ShardCommand.Release release -> 17 + RangeCodec.size(release.range());
+          case ShardCommand.Acquire hold -> 25 + RangeCodec.size(hold.range());
+          case ShardCommand.Discard discard -> 12 + RangeCodec.size(discard.range());
+          case ShardCommand.Ingest adopt -> {
             int size = 24 + 16 * adopt.leases().size();
-            for (Arrival arrival : adopt.arrivals()) {
+            for (TransferredKey arrival : adopt.arrivals()) {
               size = Math.addExact(size, size(arrival));
             }
             yield size;
           }
-          case ShardStep.Append append -> 16 + KeyCodec.size(append.key()) + append.part().size();
-          case ShardStep.AdoptDirectory(List<DirectoryEntry> entries) -> size(entries);
-          case ShardStep.AmendDirectory amend -> 8 + size(amend.removed()) + size(amend.added());
-          case ShardStep.Lend lend -> 12 + 8 * lend.leases().size();
-          case ShardStep.CopyLease _ -> 16;
-          case ShardStep.KeepLapsed _, ShardStep.RequireFences _ -> 0;
-          case ShardStep.EndCopies end -> 4 + 16 * end.leases().size();
+          case ShardCommand.Append append ->
+              16 + KeyCodec.size(append.key()) + append.part().size();
+          case ShardCommand.InstallAuthState(List<AuthEntry> entries) -> size(entries);
+          case ShardCommand.AmendAuthState amend -> 8 + size(amend.removed()) + size(amend.added());
+          case ShardCommand.RegisterLeases lend -> 12 + 8 * lend.leases().size();
+          case ShardCommand.CopyLease _ -> 16;
+          case ShardCommand.KeepExpired _, ShardCommand.RequireFences _ -> 0;
+          case ShardCommand.EndCopies end -> 4 + 16 * end.leases().size();
         };
   }
 
-  private static int size(List<DirectoryEntry> entries) {
+  private static int size(List<AuthEntry> entries) {
     int size = 4;
-    for (DirectoryEntry entry : entries) {
-      size = Math.addExact(size, DirectoryCodec.size(entry));
+    for (AuthEntry entry : entries) {
+      size = Math.addExact(size, AuthStateCodec.size(entry));
     }
     return size;
   }
 
   /** Returns whether the step needs the fifth format of batches. */
-  static boolean needsFifthFormat(ShardStep step) {
-    return step instanceof ShardStep.Append
-        || step instanceof ShardStep.AmendDirectory
-        || step instanceof ShardStep.Renumber
-        || step instanceof ShardStep.Cancel;
+  static boolean needsFifthFormat(ShardCommand step) {
+    return step instanceof ShardCommand.Append
+        || step instanceof ShardCommand.AmendAuthState
+        || step instanceof ShardCommand.Renumber
+        || step instanceof ShardCommand.Cancel;
   }
 
-  private static int size(Arrival arrival) {
-    Arrival.Content content = arrival.content();
+  private static int size(TransferredKey arrival) {
+    TransferredKey.Content content = arrival.content();
     return KeyCodec.size(arrival.key())
         + 1
         + (content == null ? 0 : CONTENT_BYTES + content.value().size());
   }
 
-  static void encode(ShardStep step, ByteBuffer out) {
+  static void encode(ShardCommand step, ByteBuffer out) {
     switch (step) {
-      case ShardStep.Add(KeyRange range, var replicas, boolean automatic) -> {
+      case ShardCommand.Add(KeyRange range, var replicas, boolean automatic) -> {
         RangeCodec.encode(range, out.put(automatic ? ADD_AUTOMATIC : ADD));
         ShardEntryCodec.encode(replicas, out);
       }
-      case ShardStep.Advance(long id, Shard.Stage stage, boolean next) ->
+      case ShardCommand.SetStage(long id, Shard.Stage stage, boolean next) ->
           out.put(ADVANCE).putLong(id).put((byte) stage.code()).put((byte) (next ? 1 : 0));
-      case ShardStep.Place(long id, var replicas) ->
+      case ShardCommand.SetReplicas(long id, var replicas) ->
           ShardEntryCodec.encode(replicas, out.put(PLACE).putLong(id));
-      case ShardStep.Merge(long id, long into) -> out.put(MERGE).putLong(id).putLong(into);
-      case ShardStep.KeepTogether(var keys) ->
+      case ShardCommand.Merge(long id, long into) -> out.put(MERGE).putLong(id).putLong(into);
+      case ShardCommand.KeepTogether(var keys) ->
           ShardEntryCodec.together(keys, out.put(KEEP_TOGETHER));
-      case ShardStep.LetSplit(KeyRange range) -> RangeCodec.encode(range, out.put(LET_SPLIT));
-      case ShardStep.Remove(long id) -> out.put(REMOVE).putLong(id);
-      case ShardStep.Release(long attempt, Move move, KeyRange range) -> {
+      case ShardCommand.AllowSplit(KeyRange range) -> RangeCodec.encode(range, out.put(LET_SPLIT));
+      case ShardCommand.Remove(long id) -> out.put(REMOVE).putLong(id);
+      case ShardCommand.Release(long attempt, RangeTransfer move, KeyRange range) -> {
         encode(move, out.put(RELEASE).putLong(attempt));
         RangeCodec.encode(range, out);
       }
-      case ShardStep.Adopt(long attempt, var leases, var arrivals, long revision) -> {
+      case ShardCommand.Ingest(long attempt, var leases, var arrivals, long revision) -> {
         out.put(ADOPT).putLong(attempt).putLong(revision).putInt(leases.size());
         leases.forEach(lease -> encode(lease, out));
         out.putInt(arrivals.size());
         arrivals.forEach(arrival -> encode(arrival, out));
       }
-      case ShardStep.Hold(long attempt, Move move, KeyRange range, long revision) -> {
+      case ShardCommand.Acquire(
+              long attempt,
+              RangeTransfer move,
+              KeyRange range,
+              long revision) -> {
         encode(move, out.put(HOLD).putLong(attempt).putLong(revision));
         RangeCodec.encode(range, out);
       }
-      case ShardStep.Discard(long attempt, KeyRange range, int keysAtMost) ->
+      case ShardCommand.Discard(long attempt, KeyRange range, int keysAtMost) ->
           RangeCodec.encode(range, out.put(DISCARD).putLong(attempt).putInt(keysAtMost));
-      case ShardStep.Append(long attempt, Key key, int offset, Value part) -> {
+      case ShardCommand.Append(long attempt, Key key, int offset, Value part) -> {
         KeyCodec.encode(key, out.put(APPEND).putLong(attempt));
         part.writeTo(out.putInt(offset).putInt(part.size()));
       }
-      case ShardStep.AdoptDirectory(var entries) -> encode(entries, out.put(ADOPT_DIRECTORY));
-      case ShardStep.AmendDirectory(long base, var removed, var added) -> {
+      case ShardCommand.InstallAuthState(var entries) -> encode(entries, out.put(ADOPT_DIRECTORY));
+      case ShardCommand.AmendAuthState(long base, var removed, var added) -> {
         encode(removed, out.put(AMEND_DIRECTORY).putLong(base));
         encode(added, out);
       }
-      case ShardStep.Renumber(long id, long from) -> out.put(RENUMBER).putLong(id).putLong(from);
-      case ShardStep.Cancel(long id, long attempt) -> out.put(CANCEL).putLong(id).putLong(attempt);
-      case ShardStep.Lend(long shard, var leases) -> {
+      case ShardCommand.Renumber(long id, long from) -> out.put(RENUMBER).putLong(id).putLong(from);
+      case ShardCommand.Cancel(long id, long attempt) ->
+          out.put(CANCEL).putLong(id).putLong(attempt);
+      case ShardCommand.RegisterLeases(long shard, var leases) -> {
         out.put(LEND).putLong(shard).putInt(leases.size());
         leases.forEach(out::putLong);
       }
-      case ShardStep.KeepLapsed _ -> out.put(KEEP_LAPSED);
-      case ShardStep.RequireFences _ -> out.put(REQUIRE_FENCES);
-      case ShardStep.CopyLease(var lease) -> encode(lease, out.put(COPY_LEASE));
-      case ShardStep.EndCopies(var leases) -> {
+      case ShardCommand.KeepExpired _ -> out.put(KEEP_LAPSED);
+      case ShardCommand.RequireFences _ -> out.put(REQUIRE_FENCES);
+      case ShardCommand.CopyLease(var lease) -> encode(lease, out.put(COPY_LEASE));
+      case ShardCommand.EndCopies(var leases) -> {
         out.put(END_COPIES).putInt(leases.size());
         leases.forEach(lease -> encode(lease, out));
       }
     }
   }
 
-  private static void encode(List<DirectoryEntry> entries, ByteBuffer out) {
+  private static void encode(List<AuthEntry> entries, ByteBuffer out) {
     out.putInt(entries.size());
-    entries.forEach(entry -> DirectoryCodec.encode(entry, out));
+    entries.forEach(entry -> AuthStateCodec.encode(entry, out));
   }
 
-  private static void encode(Move move, ByteBuffer out) {
+  private static void encode(RangeTransfer move, ByteBuffer out) {
     out.putLong(move.shard()).put((byte) (move.back() ? 1 : 0));
   }
 
-  private static Move move(ByteBuffer in) {
-    return new Move(in.getLong(), in.get() != 0);
+  private static RangeTransfer move(ByteBuffer in) {
+    return new RangeTransfer(in.getLong(), in.get() != 0);
   }
 
-  private static void encode(Arrival.LeaseCopy lease, ByteBuffer out) {
+  private static void encode(TransferredKey.LeaseCopy lease, ByteBuffer out) {
     out.putLong(lease.id()).putLong(lease.timeToLiveMillis());
   }
 
-  private static Arrival.LeaseCopy lease(ByteBuffer in) {
-    return new Arrival.LeaseCopy(in.getLong(), in.getLong());
+  private static TransferredKey.LeaseCopy lease(ByteBuffer in) {
+    return new TransferredKey.LeaseCopy(in.getLong(), in.getLong());
   }
 
-  private static void encode(Arrival arrival, ByteBuffer out) {
+  private static void encode(TransferredKey arrival, ByteBuffer out) {
     KeyCodec.encode(arrival.key(), out);
-    Arrival.Content content = arrival.content();
+    TransferredKey.Content content = arrival.content();
     out.put((byte) (content == null ? 0 : 1));
     if (content != null) {
       content.value().writeTo(out.putInt(content.value().size()));
@@ -190,49 +196,50 @@ final class ShardCodec {
   }
 
   /** Works as {@link ShardEntryCodec#entry}, for a step. */
-  static ShardStep step(ByteBuffer in) {
+  static ShardCommand step(ByteBuffer in) {
     byte tag = in.get();
     return switch (tag) {
       case ADD, ADD_AUTOMATIC ->
-          new ShardStep.Add(
+          new ShardCommand.Add(
               RangeCodec.decode(in), ShardEntryCodec.replicas(in), tag == ADD_AUTOMATIC);
-      case MERGE -> new ShardStep.Merge(in.getLong(), in.getLong());
-      case KEEP_TOGETHER -> new ShardStep.KeepTogether(ShardEntryCodec.together(in));
-      case LET_SPLIT -> new ShardStep.LetSplit(RangeCodec.decode(in));
-      case ADVANCE -> new ShardStep.Advance(in.getLong(), ShardEntryCodec.stage(in), in.get() != 0);
-      case PLACE -> new ShardStep.Place(in.getLong(), ShardEntryCodec.replicas(in));
-      case REMOVE -> new ShardStep.Remove(in.getLong());
-      case RELEASE -> new ShardStep.Release(in.getLong(), move(in), RangeCodec.decode(in));
+      case MERGE -> new ShardCommand.Merge(in.getLong(), in.getLong());
+      case KEEP_TOGETHER -> new ShardCommand.KeepTogether(ShardEntryCodec.together(in));
+      case LET_SPLIT -> new ShardCommand.AllowSplit(RangeCodec.decode(in));
+      case ADVANCE ->
+          new ShardCommand.SetStage(in.getLong(), ShardEntryCodec.stage(in), in.get() != 0);
+      case PLACE -> new ShardCommand.SetReplicas(in.getLong(), ShardEntryCodec.replicas(in));
+      case REMOVE -> new ShardCommand.Remove(in.getLong());
+      case RELEASE -> new ShardCommand.Release(in.getLong(), move(in), RangeCodec.decode(in));
       case ADOPT -> {
         long attempt = in.getLong();
         long revision = in.getLong();
-        List<Arrival.LeaseCopy> leases = list(in, ShardCodec::lease);
-        yield new ShardStep.Adopt(attempt, leases, list(in, ShardCodec::arrival), revision);
+        List<TransferredKey.LeaseCopy> leases = list(in, ShardCodec::lease);
+        yield new ShardCommand.Ingest(attempt, leases, list(in, ShardCodec::arrival), revision);
       }
       case HOLD -> {
         long attempt = in.getLong();
         long revision = in.getLong();
-        Move move = move(in);
-        yield new ShardStep.Hold(attempt, move, RangeCodec.decode(in), revision);
+        RangeTransfer move = move(in);
+        yield new ShardCommand.Acquire(attempt, move, RangeCodec.decode(in), revision);
       }
       case DISCARD -> {
         long attempt = in.getLong();
         int keysAtMost = in.getInt();
-        yield new ShardStep.Discard(attempt, RangeCodec.decode(in), keysAtMost);
+        yield new ShardCommand.Discard(attempt, RangeCodec.decode(in), keysAtMost);
       }
-      case ADOPT_DIRECTORY -> new ShardStep.AdoptDirectory(list(in, DirectoryCodec::decode));
+      case ADOPT_DIRECTORY -> new ShardCommand.InstallAuthState(list(in, AuthStateCodec::decode));
       case AMEND_DIRECTORY ->
-          new ShardStep.AmendDirectory(
-              in.getLong(), list(in, DirectoryCodec::decode), list(in, DirectoryCodec::decode));
+          new ShardCommand.AmendAuthState(
+              in.getLong(), list(in, AuthStateCodec::decode), list(in, AuthStateCodec::decode));
       case APPEND ->
-          new ShardStep.Append(in.getLong(), KeyCodec.decode(in), in.getInt(), value(in));
-      case RENUMBER -> new ShardStep.Renumber(in.getLong(), in.getLong());
-      case CANCEL -> new ShardStep.Cancel(in.getLong(), in.getLong());
-      case LEND -> new ShardStep.Lend(in.getLong(), list(in, ByteBuffer::getLong));
-      case KEEP_LAPSED -> new ShardStep.KeepLapsed();
-      case REQUIRE_FENCES -> new ShardStep.RequireFences();
-      case COPY_LEASE -> new ShardStep.CopyLease(lease(in));
-      case END_COPIES -> new ShardStep.EndCopies(list(in, ShardCodec::lease));
+          new ShardCommand.Append(in.getLong(), KeyCodec.decode(in), in.getInt(), value(in));
+      case RENUMBER -> new ShardCommand.Renumber(in.getLong(), in.getLong());
+      case CANCEL -> new ShardCommand.Cancel(in.getLong(), in.getLong());
+      case LEND -> new ShardCommand.RegisterLeases(in.getLong(), list(in, ByteBuffer::getLong));
+      case KEEP_LAPSED -> new ShardCommand.KeepExpired();
+      case REQUIRE_FENCES -> new ShardCommand.RequireFences();
+      case COPY_LEASE -> new ShardCommand.CopyLease(lease(in));
+      case END_COPIES -> new ShardCommand.EndCopies(list(in, ShardCodec::lease));
       default -> throw new IllegalArgumentException("unknown step of a shard " + tag);
     };
   }
@@ -249,14 +256,14 @@ final class ShardCodec {
     return list;
   }
 
-  private static Arrival arrival(ByteBuffer in) {
+  private static TransferredKey arrival(ByteBuffer in) {
     Key key = KeyCodec.decode(in);
     if (in.get() == 0) {
-      return new Arrival(key, null);
+      return new TransferredKey(key, null);
     }
-    return new Arrival(
+    return new TransferredKey(
         key,
-        new Arrival.Content(
+        new TransferredKey.Content(
             value(in), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong()));
   }
 

@@ -2,9 +2,9 @@ package io.raftkv.adapters.storage.codec;
 
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
-import io.raftkv.domain.shard.Claim;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.TxnIntent;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,13 +29,13 @@ public final class ShardEntryCodec {
   public static int size(ShardEntry entry) {
     return 1
         + switch (entry) {
-          case ShardEntry.Holding(KeyRanges held, _) -> 8 + RangeCodec.size(held.parts());
+          case ShardEntry.OwnedRanges(KeyRanges held, _) -> 8 + RangeCodec.size(held.parts());
           case ShardEntry.LastId _ -> 8;
-          case ShardEntry.KeepsLapsed _, ShardEntry.RequiresFences _ -> 0;
-          case ShardEntry.Together keys -> 8 + RangeCodec.size(keys.range());
-          case ShardEntry.Handover move -> 24 + RangeCodec.size(move.range());
-          case ShardEntry.ClaimGate _, ShardEntry.Loan _ -> 16;
-          case Claim claim -> ClaimCodec.size(claim);
+          case ShardEntry.KeepsExpired _, ShardEntry.RequiresFences _ -> 0;
+          case ShardEntry.NoSplitRange keys -> 8 + RangeCodec.size(keys.range());
+          case ShardEntry.CompletedTransfer move -> 24 + RangeCodec.size(move.range());
+          case ShardEntry.PrepareGate _, ShardEntry.LeaseShard _ -> 16;
+          case TxnIntent claim -> IntentCodec.size(claim);
           case Shard shard -> 34 + RangeCodec.size(shard.range()) + size(shard.replicas());
         };
   }
@@ -43,10 +43,10 @@ public final class ShardEntryCodec {
   /** Writes the entry at the buffer's position. */
   public static void encode(ShardEntry entry, ByteBuffer out) {
     switch (entry) {
-      case ShardEntry.Holding(KeyRanges held, long attempt) ->
+      case ShardEntry.OwnedRanges(KeyRanges held, long attempt) ->
           RangeCodec.encode(held.parts(), out.put(HOLDING).putLong(attempt));
       case ShardEntry.LastId(long id) -> out.put(LAST_ID).putLong(id);
-      case ShardEntry.KeepsLapsed _ -> out.put(KEEPS_LAPSED);
+      case ShardEntry.KeepsExpired _ -> out.put(KEEPS_LAPSED);
       case ShardEntry.RequiresFences _ -> out.put(REQUIRES_FENCES);
       case Shard shard -> {
         out.put(SHARD_WITH_PARTNER)
@@ -57,15 +57,16 @@ public final class ShardEntryCodec {
         encode(shard.replicas(), out);
         out.putLong(shard.partner()).put((byte) (shard.automatic() ? 1 : 0));
       }
-      case ShardEntry.Together keys -> together(keys, out.put(TOGETHER));
-      case ShardEntry.Handover(KeyRange range, long source, long attempt, long at) -> {
+      case ShardEntry.NoSplitRange keys -> together(keys, out.put(TOGETHER));
+      case ShardEntry.CompletedTransfer(KeyRange range, long source, long attempt, long at) -> {
         RangeCodec.encode(range, out.put(HANDOVER));
         out.putLong(source).putLong(attempt).putLong(at);
       }
-      case ShardEntry.ClaimGate(long granted, long until) ->
+      case ShardEntry.PrepareGate(long granted, long until) ->
           out.put(CLAIM_GATE).putLong(granted).putLong(until);
-      case Claim claim -> ClaimCodec.encode(claim, out.put(CLAIM));
-      case ShardEntry.Loan(long lease, long shard) -> out.put(LOAN).putLong(lease).putLong(shard);
+      case TxnIntent claim -> IntentCodec.encode(claim, out.put(CLAIM));
+      case ShardEntry.LeaseShard(long lease, long shard) ->
+          out.put(LOAN).putLong(lease).putLong(shard);
     }
   }
 
@@ -80,10 +81,10 @@ public final class ShardEntryCodec {
     return switch (tag) {
       case HOLDING -> {
         long attempt = in.getLong();
-        yield new ShardEntry.Holding(new KeyRanges(RangeCodec.decodeAll(in)), attempt);
+        yield new ShardEntry.OwnedRanges(new KeyRanges(RangeCodec.decodeAll(in)), attempt);
       }
       case LAST_ID -> new ShardEntry.LastId(in.getLong());
-      case KEEPS_LAPSED -> new ShardEntry.KeepsLapsed();
+      case KEEPS_LAPSED -> new ShardEntry.KeepsExpired();
       case REQUIRES_FENCES -> new ShardEntry.RequiresFences();
       case SHARD, SHARD_WITH_PARTNER -> {
         long id = in.getLong();
@@ -102,10 +103,11 @@ public final class ShardEntryCodec {
       }
       case TOGETHER -> together(in);
       case HANDOVER ->
-          new ShardEntry.Handover(RangeCodec.decode(in), in.getLong(), in.getLong(), in.getLong());
-      case CLAIM_GATE -> new ShardEntry.ClaimGate(in.getLong(), in.getLong());
-      case LOAN -> new ShardEntry.Loan(in.getLong(), in.getLong());
-      case CLAIM -> ClaimCodec.claim(in);
+          new ShardEntry.CompletedTransfer(
+              RangeCodec.decode(in), in.getLong(), in.getLong(), in.getLong());
+      case CLAIM_GATE -> new ShardEntry.PrepareGate(in.getLong(), in.getLong());
+      case LOAN -> new ShardEntry.LeaseShard(in.getLong(), in.getLong());
+      case CLAIM -> IntentCodec.claim(in);
       default -> throw new IllegalArgumentException("unknown entry about shards " + tag);
     };
   }
@@ -123,7 +125,7 @@ public final class ShardEntryCodec {
   static int size(Map<String, String> replicas) {
     int size = 4;
     for (Map.Entry<String, String> replica : replicas.entrySet()) {
-      size += DirectoryCodec.size(replica.getKey()) + DirectoryCodec.size(replica.getValue());
+      size += AuthStateCodec.size(replica.getKey()) + AuthStateCodec.size(replica.getValue());
     }
     return size;
   }
@@ -133,25 +135,25 @@ public final class ShardEntryCodec {
     new TreeMap<>(replicas)
         .forEach(
             (name, address) -> {
-              DirectoryCodec.put(name, out);
-              DirectoryCodec.put(address, out);
+              AuthStateCodec.put(name, out);
+              AuthStateCodec.put(address, out);
             });
   }
 
   static Map<String, String> replicas(ByteBuffer in) {
     Map<String, String> replicas = new TreeMap<>();
     for (int i = in.getInt(); i > 0; i--) {
-      replicas.put(DirectoryCodec.text(in), DirectoryCodec.text(in));
+      replicas.put(AuthStateCodec.text(in), AuthStateCodec.text(in));
     }
     return replicas;
   }
 
-  static void together(ShardEntry.Together keys, ByteBuffer out) {
+  static void together(ShardEntry.NoSplitRange keys, ByteBuffer out) {
     RangeCodec.encode(keys.range(), out);
     out.putLong(keys.quotaBytes());
   }
 
-  static ShardEntry.Together together(ByteBuffer in) {
-    return new ShardEntry.Together(RangeCodec.decode(in), in.getLong());
+  static ShardEntry.NoSplitRange together(ByteBuffer in) {
+    return new ShardEntry.NoSplitRange(RangeCodec.decode(in), in.getLong());
   }
 }

@@ -3,7 +3,7 @@ package io.raftkv.adapters.storage.keyring;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.MasterKeys;
-import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.OfflineMember;
 import io.raftkv.application.port.UnreadableBytesException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -39,7 +39,7 @@ public final class FolderEncryption {
      *
      * @param group the folder of the group, relative to the data folder
      */
-    StoppedMember of(Path group, BatchCipher cipher);
+    OfflineMember of(Path group, BatchCipher cipher);
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.raftkv.adapters.storage.keyring;
 
+import io.raftkv.adapters.storage.disk.AtomicReplace;
 import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.adapters.storage.disk.Replacement;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.NewerFormatException;
 import java.io.IOException;
@@ -130,7 +130,7 @@ final class KeyringFiles {
     }
     byte[] bytes = withChecksum(body.toString()).getBytes(StandardCharsets.ISO_8859_1);
     for (String name : NAMES) {
-      Replacement.write(folder, name, TEMPORARY, file -> file.write(ByteBuffer.wrap(bytes), 0));
+      AtomicReplace.write(folder, name, TEMPORARY, file -> file.write(ByteBuffer.wrap(bytes), 0));
     }
   }
 

@@ -8,19 +8,19 @@ import io.raftkv.adapters.storage.recovery.HistoryReplay;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
-import io.raftkv.adapters.storage.snapshot.SnapshotKeeper;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
+import io.raftkv.adapters.storage.snapshot.Snapshotter;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.SnapshotReply;
-import io.raftkv.application.port.EarlierEntries;
+import io.raftkv.application.port.LogPrefix;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.application.port.SnapshotObserver;
 import io.raftkv.application.port.SnapshotStore;
 import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateLoader;
-import io.raftkv.domain.state.View;
 import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -57,10 +57,10 @@ public final class MemberSnapshots implements SnapshotStore {
   private final Object gate = new Object(); // guards the keeper, which is for one thread at a time
   private @Nullable Parts parts; // guarded by gate
   private boolean closed; // guarded by gate
-  private volatile @Nullable View newest;
+  private volatile @Nullable AppliedState newest;
   private volatile long oldest = NONE;
 
-  private record Parts(SnapshotFolder folder, SnapshotKeeper keeper, Closeable lock) {}
+  private record Parts(SnapshotFolder folder, Snapshotter keeper, Closeable lock) {}
 
   /**
    * Creates the store in a data folder. Opening the store creates the folder if need be; nothing is
@@ -81,7 +81,7 @@ public final class MemberSnapshots implements SnapshotStore {
   }
 
   @Override
-  public Opened open(ReplicatedState state, EarlierEntries entries, Listener listener)
+  public Opened open(ReplicatedState state, LogPrefix entries, Listener listener)
       throws IOException {
     Folder log = NioFolder.at(dataFolder.resolve(DataFolderNames.LOG));
     Closeable lock = log.tryLock(DataFolderNames.LOCK);
@@ -103,11 +103,11 @@ public final class MemberSnapshots implements SnapshotStore {
       if (damage != null) {
         return new Opened.Refused(damage);
       }
-      View loaded = loadNewest(folder, state, entries);
+      AppliedState loaded = loadNewest(folder, state, entries);
       folder.removeUnfinished();
       newest = loaded;
-      SnapshotKeeper keeper =
-          new SnapshotKeeper(
+      Snapshotter keeper =
+          new Snapshotter(
               folder, compactableLog(listener), every, observer, state, this::run, this::end);
       keeper.recovered(0, 0);
       synchronized (gate) {
@@ -153,8 +153,8 @@ public final class MemberSnapshots implements SnapshotStore {
    * Loads the newest sound snapshot and sets damaged ones aside. Whether the log reaches back to an
    * older snapshot is checked later.
    */
-  private static @Nullable View loadNewest(
-      SnapshotFolder folder, ReplicatedState state, EarlierEntries entries)
+  private static @Nullable AppliedState loadNewest(
+      SnapshotFolder folder, ReplicatedState state, LogPrefix entries)
       throws IOException, UnreadableBytesException {
     SnapshotHeader reached = new HistoryReplay(folder, state, entries).run();
     if (reached != null) {
@@ -163,7 +163,7 @@ public final class MemberSnapshots implements SnapshotStore {
     for (SnapshotFolder.Stored stored : folder.newestFirst()) {
       try {
         StateLoader loader = state.loader();
-        View view = folder.load(stored, loader).view();
+        AppliedState view = folder.load(stored, loader).view();
         state.install(loader, view);
         return view;
       } catch (MalformedSnapshotException e) {
@@ -177,11 +177,11 @@ public final class MemberSnapshots implements SnapshotStore {
     return null;
   }
 
-  private SnapshotKeeper.CompactableLog compactableLog(Listener listener) {
-    return new SnapshotKeeper.CompactableLog() {
+  private Snapshotter.CompactableLog compactableLog(Listener listener) {
+    return new Snapshotter.CompactableLog() {
       @Override
-      public void snapshotTaken(View view) {
-        View known = newest;
+      public void snapshotTaken(AppliedState view) {
+        AppliedState known = newest;
         if (known == null || view.appliedIndex() > known.appliedIndex()) {
           newest = view;
         }
@@ -236,7 +236,7 @@ public final class MemberSnapshots implements SnapshotStore {
   }
 
   @Override
-  public @Nullable View newest() {
+  public @Nullable AppliedState newest() {
     return newest;
   }
 
@@ -270,12 +270,12 @@ public final class MemberSnapshots implements SnapshotStore {
   }
 
   @Override
-  public View adopt(InputStream from) throws IOException, MalformedBytesException {
+  public AppliedState adopt(InputStream from) throws IOException, MalformedBytesException {
     SnapshotFolder folder = folder();
 
     writing.lock();
     try {
-      View view = folder.adopt(SnapshotReader.Source.of(from)).header().view();
+      AppliedState view = folder.adopt(SnapshotReader.Source.of(from)).header().view();
       newest = view;
       oldest = NONE;
       return view;
@@ -285,7 +285,7 @@ public final class MemberSnapshots implements SnapshotStore {
   }
 
   @Override
-  public View load(StateLoader into) throws IOException, MalformedBytesException {
+  public AppliedState load(StateLoader into) throws IOException, MalformedBytesException {
     SnapshotFolder folder = folder();
     writing.lock();
     try {

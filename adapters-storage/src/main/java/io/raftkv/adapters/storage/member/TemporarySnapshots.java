@@ -5,8 +5,8 @@ import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
 import io.raftkv.application.api.Snapshot;
 import io.raftkv.application.port.MissingKeyException;
 import io.raftkv.application.port.StateExport;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateSource;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -46,7 +46,7 @@ public final class TemporarySnapshots implements StateExport {
             SnapshotWriter.write(state, System.currentTimeMillis(), SnapshotWriter.Sink.of(out));
       }
       written = true;
-      View view = state.view();
+      AppliedState view = state.view();
       return new Snapshot(
           String.valueOf(file.getFileName()),
           view.appliedIndex(),

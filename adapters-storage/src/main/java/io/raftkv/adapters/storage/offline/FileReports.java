@@ -66,7 +66,7 @@ final class FileReports implements RecoveryTarget {
       reports.put(stored.name(), new FileReport.Damaged(file, e.offset(), e.what(), 0));
       throw e;
     } catch (IOException e) {
-      reports.put(stored.name(), new FileReport.Unreadable(file, IoFault.describe(e)));
+      reports.put(stored.name(), new FileReport.Unreadable(file, IoErrors.describe(e)));
       throw e;
     }
   }
@@ -122,7 +122,7 @@ final class FileReports implements RecoveryTarget {
       } catch (IOException e) {
         reports.put(
             segment.name(),
-            new FileReport.Unreadable(log.describe(segment.name()), IoFault.describe(e)));
+            new FileReport.Unreadable(log.describe(segment.name()), IoErrors.describe(e)));
       }
     }
     return reportOn(segment.name());

@@ -35,7 +35,7 @@ public record FolderReport(
      * @param snapshotIndex the last entry in the snapshot that the server would load; 0 without one
      * @param replayed the number of entries that the server would apply after the snapshot
      */
-    record GoesOn(long lastIndex, long snapshotIndex, long replayed) implements Start {}
+    record Proceeds(long lastIndex, long snapshotIndex, long replayed) implements Start {}
 
     /** The server would refuse to start, for this reason. */
     record Refuses(String why) implements Start {}

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.storage.offline;
 
-import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.OfflineMember;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param refusal the reason why a server would refuse to start; null if it would start
  */
 public record MemberReport(
-    StoppedMember.Identity identity,
+    OfflineMember.Identity identity,
     List<FileReport> snapshots,
-    StoppedMember.Log log,
+    OfflineMember.Log log,
     List<String> damage,
     List<String> notes,
     long snapshotIndex,

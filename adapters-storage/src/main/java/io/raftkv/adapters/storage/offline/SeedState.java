@@ -5,14 +5,14 @@ import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.ReplicatedState;
-import io.raftkv.domain.access.AccessDirectory;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.Retention;
+import io.raftkv.domain.state.ShardOwnership;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.Territory;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 
 /** The state of a data folder, written as a seed: the snapshot that a new log starts from. */
@@ -29,16 +29,16 @@ final class SeedState {
     return RecoveryTarget.of(state);
   }
 
-  Territory territory() {
+  ShardOwnership territory() {
     return machine.territory();
   }
 
-  View view() {
+  AppliedState view() {
     return machine.view();
   }
 
   /** Returns the users and API keys of the state. */
-  AccessDirectory directory() {
+  AuthState directory() {
     return machine.directory();
   }
 

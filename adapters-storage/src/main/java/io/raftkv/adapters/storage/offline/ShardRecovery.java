@@ -5,21 +5,21 @@ import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.DiskOutputStream;
 import io.raftkv.adapters.storage.disk.NioFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
-import io.raftkv.application.port.StoppedMember;
-import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.application.port.OfflineMember;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
-import io.raftkv.domain.shard.Claim;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardMap;
+import io.raftkv.domain.shard.TxnIntent;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.MergedState;
-import io.raftkv.domain.state.StateFrame;
+import io.raftkv.domain.state.ShardOwnership;
 import io.raftkv.domain.state.StateImage;
-import io.raftkv.domain.state.Territory;
-import io.raftkv.domain.state.View;
+import io.raftkv.domain.state.StateMetadata;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -54,9 +54,9 @@ public final class ShardRecovery {
       long group,
       Path folder,
       DataKeys keys,
-      StoppedMember member,
-      View view,
-      Territory territory) {}
+      OfflineMember member,
+      AppliedState view,
+      ShardOwnership territory) {}
 
   /**
    * Keys that no folder has.
@@ -74,17 +74,17 @@ public final class ShardRecovery {
    * @param group the id of the shard; 0 for the first group
    * @return why the node's folders must not be used; null if they may
    */
-  public @Nullable String add(long group, Path folder, DataKeys keys, StoppedMember member)
+  public @Nullable String add(long group, Path folder, DataKeys keys, OfflineMember member)
       throws IOException {
     SeedState state = new SeedState();
-    switch (LostQuorum.read(folder, keys, member, state)) {
-      case LostQuorum.Result.Refused(String reason) -> {
+    switch (QuorumRecovery.read(folder, keys, member, state)) {
+      case QuorumRecovery.Result.Refused(String reason) -> {
         if (group == 0) {
           return reason;
         }
         notes.add("note: " + folder + " is left out: " + reason);
       }
-      case LostQuorum.Result.Recovered(LostQuorum.Report report, _) -> {
+      case QuorumRecovery.Result.Recovered(QuorumRecovery.Report report, _) -> {
         if (group == 0) {
           if (clusterId != null && !clusterId.equals(report.identity().clusterId())) {
             return folder + " belongs to another cluster than the folders before it; leave it out";
@@ -187,10 +187,10 @@ public final class ShardRecovery {
     Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
     try (WorkFolder work = new WorkFolder(Files.createTempDirectory(parent, "raftkv-recover-"))) {
       List<SpooledKeys> keys = new ArrayList<>();
-      StateFrame frame = null;
+      StateMetadata frame = null;
       for (Map.Entry<Long, KeyRanges> source : sources().entrySet()) {
         try (StateImage image = settled(Objects.requireNonNull(newest.get(source.getKey())))) {
-          frame = source.getKey() == 0 ? StateFrame.forBackup(image) : frame;
+          frame = source.getKey() == 0 ? StateMetadata.forBackup(image) : frame;
           source.getValue().parts().forEach(range -> keys.add(spool(work, image, range)));
         }
       }
@@ -238,23 +238,24 @@ public final class ShardRecovery {
   /** Loads a group, and finishes the transactions that other groups have committed. */
   private StateImage settled(Replica replica) throws IOException {
     SeedState state = new SeedState();
-    if (LostQuorum.read(replica.folder(), replica.keys(), replica.member(), state)
-        instanceof LostQuorum.Result.Refused(String reason)) {
+    if (QuorumRecovery.read(replica.folder(), replica.keys(), replica.member(), state)
+        instanceof QuorumRecovery.Result.Refused(String reason)) {
       throw new IOException(reason);
     }
     List<Command> owed = new ArrayList<>();
     for (Replica home : newest.values()) {
-      for (Claim claim : home.territory().claims().open()) {
+      for (TxnIntent claim : home.territory().claims().open()) {
         claim.owed().stream()
             .filter(share -> share.group() == replica.group())
             .forEach(
                 share ->
                     owed.add(
-                        new Command.ForClaims(new ClaimStep.Settle(claim.id(), share.edits()))));
+                        new Command.TwoPhaseOp(
+                            new TwoPhaseCommand.Resolve(claim.id(), share.edits()))));
       }
     }
     if (!owed.isEmpty()) {
-      View view = state.view();
+      AppliedState view = state.view();
       var _ =
           state
               .state()

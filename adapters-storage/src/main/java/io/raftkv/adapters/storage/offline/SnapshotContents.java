@@ -4,16 +4,16 @@ import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.domain.access.ApiKey;
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.state.ClientRequests;
+import io.raftkv.domain.state.ClientSession;
 import io.raftkv.domain.state.Lease;
-import io.raftkv.domain.state.ShardLayout;
+import io.raftkv.domain.state.SnapshotShards;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateDigest;
 import io.raftkv.domain.state.StateSink;
@@ -37,7 +37,7 @@ public record SnapshotContents(
     long expiring,
     long users,
     long apiKeys,
-    ShardLayout layout) {
+    SnapshotShards layout) {
   private static final int PIECE_BYTES = 1 << 16;
 
   /**
@@ -86,7 +86,7 @@ public record SnapshotContents(
         counter.expiring,
         counter.users,
         counter.apiKeys,
-        ShardLayout.of(counter.shards));
+        SnapshotShards.of(counter.shards));
   }
 
   /** Checks the state as a restore does, and counts its parts. */
@@ -132,14 +132,14 @@ public record SnapshotContents(
     }
 
     @Override
-    public void add(DirectoryEntry entry) {
+    public void add(AuthEntry entry) {
       check.add(entry);
       users += entry instanceof User ? 1 : 0;
       apiKeys += entry instanceof ApiKey ? 1 : 0;
     }
 
     @Override
-    public void add(ClientRequests client) {
+    public void add(ClientSession client) {
       check.add(client);
     }
 
@@ -147,7 +147,7 @@ public record SnapshotContents(
     public void add(ShardEntry entry) {
       check.add(entry);
       shards.add(entry);
-      if (entry instanceof ShardEntry.Holding holding) {
+      if (entry instanceof ShardEntry.OwnedRanges holding) {
         held = holding.held();
       }
     }

@@ -6,11 +6,11 @@ import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.UnreadableBytesException;
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.state.ClientRequests;
+import io.raftkv.domain.state.ClientSession;
 import io.raftkv.domain.state.Lease;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateDigest;
@@ -93,13 +93,13 @@ final class SnapshotDump implements StateSink {
 
   /** Checks the entry, but does not show it, since it can contain a password hash. */
   @Override
-  public void add(DirectoryEntry entry) {
+  public void add(AuthEntry entry) {
     check.add(entry);
   }
 
   /** Checks the client's requests, but does not show them, since they are not stored data. */
   @Override
-  public void add(ClientRequests client) {
+  public void add(ClientSession client) {
     check.add(client);
   }
 

@@ -1,22 +1,22 @@
 package io.raftkv.adapters.storage.offline;
 
-import io.raftkv.domain.access.AccessDirectory;
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.ShardMap;
-import io.raftkv.domain.state.ClientRequests;
+import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.state.ClientSession;
 import io.raftkv.domain.state.Lease;
-import io.raftkv.domain.state.ShardLayout;
+import io.raftkv.domain.state.SnapshotShards;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateDigest;
-import io.raftkv.domain.state.StateFrame;
+import io.raftkv.domain.state.StateMetadata;
 import io.raftkv.domain.state.StateSink;
 import io.raftkv.domain.state.VersionedValue;
-import io.raftkv.domain.state.View;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -37,13 +37,13 @@ final class SortedBackup implements StateSink, AutoCloseable {
   private final StateCheck check = new StateCheck();
   private final List<ShardEntry> entries = new ArrayList<>();
   private final List<Lease> leases = new ArrayList<>();
-  private final List<DirectoryEntry> directory = new ArrayList<>();
-  private final List<ClientRequests> clients = new ArrayList<>();
+  private final List<AuthEntry> directory = new ArrayList<>();
+  private final List<ClientSession> clients = new ArrayList<>();
   private final Map<Long, List<SpooledKeys>> files = new TreeMap<>();
   private final List<SpooledKeys> unfinished = new ArrayList<>(); // in the order of the keys
-  private final Set<ShardEntry.Loan> loans = new LinkedHashSet<>();
+  private final Set<ShardEntry.LeaseShard> loans = new LinkedHashSet<>();
   private long compacted = Command.Compact.NEVER;
-  private @Nullable ShardLayout layout;
+  private @Nullable SnapshotShards layout;
 
   /** Creates a sink that keeps the keys of the first group and of the wanted shards. */
   SortedBackup(WorkFolder work, BiPredicate<Shard, ShardMap> isWanted) {
@@ -52,10 +52,10 @@ final class SortedBackup implements StateSink, AutoCloseable {
   }
 
   /** Returns what the backup says about shards. No entry about shards may follow. */
-  ShardLayout layout() {
-    ShardLayout known = layout;
+  SnapshotShards layout() {
+    SnapshotShards known = layout;
     if (known == null) {
-      known = ShardLayout.of(entries);
+      known = SnapshotShards.of(entries);
       layout = known;
       files.put(
           0L,
@@ -84,17 +84,17 @@ final class SortedBackup implements StateSink, AutoCloseable {
   }
 
   /** Returns everything but the keys, as for a store without shards. */
-  StateFrame frame(View view) {
-    return new StateFrame(
+  StateMetadata frame(AppliedState view) {
+    return new StateMetadata(
         view, compacted, List.copyOf(layout().map().together()), leases, directory, clients);
   }
 
   /** Returns which shards have keys of which leases, also for the shards that are not wanted. */
-  Set<ShardEntry.Loan> loans() {
+  Set<ShardEntry.LeaseShard> loans() {
     return loans;
   }
 
-  AccessDirectory directory() {
+  AuthState directory() {
     return check.directory();
   }
 
@@ -123,7 +123,7 @@ final class SortedBackup implements StateSink, AutoCloseable {
     ShardMap map = layout().map();
     Shard shard = lease == Command.NO_LEASE ? null : map.shardOf(key);
     if (shard != null) {
-      loans.add(new ShardEntry.Loan(lease, shard.id()));
+      loans.add(new ShardEntry.LeaseShard(lease, shard.id()));
     }
     while (!unfinished.isEmpty() && !unfinished.getFirst().range().reachesUpTo(key)) {
       unfinished.removeFirst().close();
@@ -139,13 +139,13 @@ final class SortedBackup implements StateSink, AutoCloseable {
   }
 
   @Override
-  public void add(DirectoryEntry entry) {
+  public void add(AuthEntry entry) {
     check.add(entry);
     directory.add(entry);
   }
 
   @Override
-  public void add(ClientRequests client) {
+  public void add(ClientSession client) {
     check.add(client);
     clients.add(client);
   }

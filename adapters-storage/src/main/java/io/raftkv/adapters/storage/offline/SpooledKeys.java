@@ -6,9 +6,9 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.state.HeldKeys;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.Lease;
+import io.raftkv.domain.state.OwnedKeys;
 import io.raftkv.domain.state.VersionedValue;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * once the file is closed. Faults of the disk are thrown as {@link UncheckedIOException}. For one
  * thread.
  */
-final class SpooledKeys implements HeldKeys {
+final class SpooledKeys implements OwnedKeys {
   private final Path file;
   private final KeyRange range;
   private final long revision;

@@ -6,18 +6,18 @@ import io.raftkv.adapters.storage.recovery.DataFolderNames;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
 import io.raftkv.application.port.MalformedBytesException;
-import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.OfflineMember;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.domain.shard.ShardMap;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateLoader;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -31,16 +31,16 @@ public final class StoredShards {
   /** Returns whether the file is a snapshot that has only some keys of its store. */
   public static boolean isPartial(Path file, DataKeys keys) throws IOException {
     try (InputStream in = keys.decrypt(Files.newInputStream(file), file.toString())) {
-      return SnapshotReader.shards(Restoration.source(in, Progress.NONE)).stream()
+      return SnapshotReader.shards(Restorer.source(in, Progress.NONE)).stream()
           .anyMatch(
-              entry -> entry instanceof ShardEntry.Holding holding && !holding.held().isAll());
+              entry -> entry instanceof ShardEntry.OwnedRanges holding && !holding.held().isAll());
     } catch (MalformedBytesException noSnapshot) {
       return false;
     }
   }
 
   /** Returns the table of shards of a stopped node whose folders are sound. */
-  public static ShardMap table(Path dataFolder, DataKeys keys, StoppedMember member)
+  public static ShardMap table(Path dataFolder, DataKeys keys, OfflineMember member)
       throws IOException {
     StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
     Path path = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
@@ -52,7 +52,8 @@ public final class StoredShards {
         try (InputStream in = folder.open(stored.getFirst())) {
           SnapshotReader.shards(SnapshotReader.Source.of(in)).forEach(loader::add);
         }
-        machine.install(loader, new View(0, stored.getFirst().index(), 0, 0, 0, loader.hash()));
+        machine.install(
+            loader, new AppliedState(0, stored.getFirst().index(), 0, 0, 0, loader.hash()));
       }
       var _ = member.read(machine.view().appliedIndex(), entry -> applyToTable(entry, machine));
     } catch (MalformedBytesException e) {
@@ -64,7 +65,7 @@ public final class StoredShards {
   private static void applyToTable(LogEntry entry, StateMachine machine) {
     List<Command> steps =
         entry.batch().commands().stream()
-            .filter(command -> command instanceof Command.ForShards(ShardStep.ForTable _))
+            .filter(command -> command instanceof Command.ShardOp(ShardCommand.MapCommand _))
             .toList();
     if (!steps.isEmpty()) {
       var _ =

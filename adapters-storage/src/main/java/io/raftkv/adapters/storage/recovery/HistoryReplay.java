@@ -2,8 +2,8 @@ package io.raftkv.adapters.storage.recovery;
 
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
-import io.raftkv.adapters.storage.snapshot.SnapshotKeeper;
-import io.raftkv.application.port.EarlierEntries;
+import io.raftkv.adapters.storage.snapshot.Snapshotter;
+import io.raftkv.application.port.LogPrefix;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.domain.state.StateLoader;
@@ -33,10 +33,10 @@ public final class HistoryReplay {
 
   private final SnapshotFolder snapshots;
   private final ReplicatedState state;
-  private final EarlierEntries log;
+  private final LogPrefix log;
 
   /** Creates a replay into an empty state. */
-  public HistoryReplay(SnapshotFolder snapshots, ReplicatedState state, EarlierEntries log) {
+  public HistoryReplay(SnapshotFolder snapshots, ReplicatedState state, LogPrefix log) {
     this.snapshots = snapshots;
     this.state = state;
     this.log = log;
@@ -61,7 +61,7 @@ public final class HistoryReplay {
       newest = stored.getFirst();
       SnapshotFolder.Stored older = stored.size() == 1 ? null : stored.get(1);
       first += older == null ? 0 : older.index();
-      long longest = LOG_PARTS * SnapshotKeeper.longestInterval(snapshots.bytes(newest));
+      long longest = LOG_PARTS * Snapshotter.longestInterval(snapshots.bytes(newest));
       if (!log.reachBackTo(first, newest.index(), longest)) {
         return null;
       }

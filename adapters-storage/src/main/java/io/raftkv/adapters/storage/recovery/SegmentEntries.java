@@ -4,7 +4,7 @@ import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.Folder;
 import io.raftkv.adapters.storage.segment.SegmentFile;
 import io.raftkv.adapters.storage.segment.SegmentReader;
-import io.raftkv.application.port.EarlierEntries;
+import io.raftkv.application.port.LogPrefix;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The entries in the segments of a standalone server. */
-public final class SegmentEntries implements EarlierEntries {
+public final class SegmentEntries implements LogPrefix {
   private final Folder folder;
 
   /** Creates an object for the segments in the folder. */

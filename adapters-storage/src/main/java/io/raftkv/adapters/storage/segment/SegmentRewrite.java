@@ -1,9 +1,9 @@
 package io.raftkv.adapters.storage.segment;
 
+import io.raftkv.adapters.storage.disk.AtomicReplace;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.DiskOutputStream;
 import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.adapters.storage.disk.Replacement;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.UnreadableBytesException;
 import java.io.IOException;
@@ -55,7 +55,7 @@ public final class SegmentRewrite {
       if (rewrite.isCurrent()) {
         return new Result.Done(0);
       }
-      Replacement.write(folder, segment.name(), TEMPORARY, rewrite::write);
+      AtomicReplace.write(folder, segment.name(), TEMPORARY, rewrite::write);
     }
     return new Result.Done(
         end instanceof SegmentReader.End.Torn torn ? torn.dirtyEnd() - torn.offset() : 0);

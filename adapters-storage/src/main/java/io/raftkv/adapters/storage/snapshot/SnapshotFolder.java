@@ -2,16 +2,16 @@ package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.adapters.storage.cipher.DamagedFileException;
 import io.raftkv.adapters.storage.cipher.FileHeader;
+import io.raftkv.adapters.storage.disk.AtomicReplace;
 import io.raftkv.adapters.storage.disk.DiskFile;
 import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.DiskOutputStream;
 import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.adapters.storage.disk.GradualRemoval;
-import io.raftkv.adapters.storage.disk.Replacement;
+import io.raftkv.adapters.storage.disk.IncrementalDelete;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.MissingKeyException;
 import io.raftkv.application.port.UnreadableBytesException;
-import io.raftkv.domain.access.AccessDirectory;
+import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateSink;
@@ -40,12 +40,12 @@ public final class SnapshotFolder {
   private static final String INDEX_MAX = String.format("%020d", Long.MAX_VALUE);
 
   private final Folder folder;
-  private final Readers readers;
+  private final SnapshotRefCounts readers;
 
   /** Creates an object for the snapshots in the folder. */
   public SnapshotFolder(Folder folder) {
     this.folder = folder;
-    this.readers = new Readers(folder);
+    this.readers = new SnapshotRefCounts(folder);
   }
 
   /**
@@ -210,8 +210,7 @@ public final class SnapshotFolder {
    *
    * @param directory the users, API keys and revoked tokens in the snapshot
    */
-  public record Adopted(
-      Stored stored, SnapshotHeader header, long bytes, AccessDirectory directory) {}
+  public record Adopted(Stored stored, SnapshotHeader header, long bytes, AuthState directory) {}
 
   /**
    * Stores a snapshot from elsewhere. The bytes are checked while they are written, and the file
@@ -306,7 +305,7 @@ public final class SnapshotFolder {
     for (String name : folder.list()) {
       if ((isSnapshot(name) || isSetAside(name)) && !isCurrent(name)) {
         try (InputStream in = read(name)) {
-          Replacement.write(
+          AtomicReplace.write(
               folder,
               name,
               PREFIX + "rewritten" + SUFFIX + TEMPORARY,
@@ -341,7 +340,7 @@ public final class SnapshotFolder {
     for (Stored old : stored.subList(Math.min(Math.max(count, 1), stored.size()), stored.size())) {
       String temporary = old.name() + TEMPORARY;
       if (readers.withdraw(old.name(), temporary)) {
-        GradualRemoval.remove(folder, temporary);
+        IncrementalDelete.remove(folder, temporary);
       } else {
         folder.delete(temporary);
       }

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.state.View;
+import io.raftkv.domain.state.AppliedState;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -75,7 +75,7 @@ final class SnapshotFormat {
    * @param least the least version that has everything in the state; the view may need a later one
    */
   static ByteBuffer header(SnapshotHeader header, int least) {
-    View view = header.view();
+    AppliedState view = header.view();
     ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES);
     out.put(MAGIC)
         .putShort((short) Math.max(least, version(view)))
@@ -92,7 +92,7 @@ final class SnapshotFormat {
   }
 
   /** Returns the oldest version that can express the whole view of a state of 1.0.0. */
-  private static int version(View view) {
+  private static int version(AppliedState view) {
     if (view.restored()) {
       return VERSION_RESTORED;
     }

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.storage.snapshot;
 
-import io.raftkv.domain.state.View;
+import io.raftkv.domain.state.AppliedState;
 
 /**
  * The description of a snapshot in its header.
@@ -9,7 +9,7 @@ import io.raftkv.domain.state.View;
  * @param createdAtMillis the time when the snapshot was begun, in milliseconds since the epoch, by
  *     the node's clock
  */
-public record SnapshotHeader(View view, long createdAtMillis) {
+public record SnapshotHeader(AppliedState view, long createdAtMillis) {
   /**
    * Returns the same header for a restored state. A new log starts from that state and counts its
    * terms from the beginning. The state also belongs to a new store.

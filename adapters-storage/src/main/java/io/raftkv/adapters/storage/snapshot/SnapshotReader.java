@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.adapters.storage.cipher.DamagedFileException;
-import io.raftkv.adapters.storage.codec.DirectoryCodec;
+import io.raftkv.adapters.storage.codec.AuthStateCodec;
 import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
@@ -11,11 +11,11 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.state.ClientRequests;
+import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.state.ClientSession;
 import io.raftkv.domain.state.Lease;
 import io.raftkv.domain.state.StateDigest;
 import io.raftkv.domain.state.StateSink;
-import io.raftkv.domain.state.View;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -89,7 +89,7 @@ public final class SnapshotReader {
     while (reader.readBlock(into)) {
       // Read on until the end block.
     }
-    View view = header.view();
+    AppliedState view = header.view();
     if (into.keys() != view.keys()) {
       throw reader.malformed(into.keys() + " keys instead of " + view.keys());
     }
@@ -172,7 +172,7 @@ public final class SnapshotReader {
     }
     Store store = store(version);
     return new SnapshotHeader(
-        new View(
+        new AppliedState(
             bytes.getLong(64),
             bytes.getLong(8),
             bytes.getLong(16),
@@ -255,7 +255,7 @@ public final class SnapshotReader {
       }
       case SnapshotFormat.DIRECTORY -> {
         checkOrder(SnapshotFormat.DIRECTORY, "the directory behind the clients", start);
-        parse(payload, start, () -> into.add(DirectoryCodec.decode(payload)));
+        parse(payload, start, () -> into.add(AuthStateCodec.decode(payload)));
       }
       case SnapshotFormat.CLIENTS -> {
         last = SnapshotFormat.CLIENTS;
@@ -308,7 +308,7 @@ public final class SnapshotReader {
         hasLease ? payload.getLong() : Command.NO_LEASE);
   }
 
-  private static ClientRequests client(ByteBuffer payload) {
+  private static ClientSession client(ByteBuffer payload) {
     String name = new String(bytes(payload, payload.get() & 0xFF), StandardCharsets.US_ASCII);
     long lastSeen = payload.getLong();
     long forgotten = payload.getLong();
@@ -316,11 +316,11 @@ public final class SnapshotReader {
     if (count < 0 || count > payload.remaining() / (Long.BYTES + 1)) {
       throw new BufferUnderflowException();
     }
-    List<ClientRequests.Answered> requests = new ArrayList<>(count);
+    List<ClientSession.Completed> requests = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      requests.add(new ClientRequests.Answered(payload.getLong(), OutcomeCodec.decode(payload)));
+      requests.add(new ClientSession.Completed(payload.getLong(), OutcomeCodec.decode(payload)));
     }
-    return new ClientRequests(name, lastSeen, forgotten, requests);
+    return new ClientSession(name, lastSeen, forgotten, requests);
   }
 
   /** Parses one element after another until the payload ends. */

@@ -1,19 +1,19 @@
 package io.raftkv.adapters.storage.snapshot;
 
-import io.raftkv.adapters.storage.codec.DirectoryCodec;
+import io.raftkv.adapters.storage.codec.AuthStateCodec;
 import io.raftkv.adapters.storage.codec.KeyCodec;
 import io.raftkv.adapters.storage.codec.LeaseOwnerCodec;
 import io.raftkv.adapters.storage.codec.OutcomeCodec;
 import io.raftkv.adapters.storage.codec.ShardEntryCodec;
-import io.raftkv.domain.access.DirectoryEntry;
+import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.state.ClientRequests;
+import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.state.ClientSession;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.Lease;
 import io.raftkv.domain.state.StateSource;
 import io.raftkv.domain.state.VersionedValue;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -116,13 +116,13 @@ public final class SnapshotWriter {
     if (image.shards().contains(new ShardEntry.RequiresFences())) {
       return SnapshotFormat.VERSION;
     }
-    if (hasOwners(image) || image.shards().contains(new ShardEntry.KeepsLapsed())) {
+    if (hasOwners(image) || image.shards().contains(new ShardEntry.KeepsExpired())) {
       return SnapshotFormat.VERSION_WITH_OWNERS;
     }
     if (!image.shards().isEmpty()) {
       return SnapshotFormat.VERSION_WITH_SHARDS;
     }
-    if (image.directory().stream().anyMatch(DirectoryCodec::isNewerThanFirstRelease)) {
+    if (image.directory().stream().anyMatch(AuthStateCodec::isNewerThanFirstRelease)) {
       return SnapshotFormat.VERSION_WITH_ROLES;
     }
     return needsLeases(image)
@@ -144,7 +144,7 @@ public final class SnapshotWriter {
             .anyMatch(request -> OutcomeCodec.isNewerThanFirstRelease(request.outcome()));
   }
 
-  private void addStore(View view, int version) throws IOException {
+  private void addStore(AppliedState view, int version) throws IOException {
     beginBlock();
     if (version >= SnapshotFormat.VERSION_WITH_LEASES) {
       SnapshotFormat.putStore(block, view.storeId(), view.restored());
@@ -197,15 +197,15 @@ public final class SnapshotWriter {
     endFullBlock(type);
   }
 
-  private void add(DirectoryEntry entry) {
-    makeRoom(SnapshotFormat.DIRECTORY, DirectoryCodec.size(entry));
-    DirectoryCodec.encode(entry, block);
+  private void add(AuthEntry entry) {
+    makeRoom(SnapshotFormat.DIRECTORY, AuthStateCodec.size(entry));
+    AuthStateCodec.encode(entry, block);
     endFullBlock(SnapshotFormat.DIRECTORY);
   }
 
-  private void add(ClientRequests client) {
+  private void add(ClientSession client) {
     int bytes = SnapshotFormat.CLIENT_FIXED_BYTES + client.client().length();
-    for (ClientRequests.Answered request : client.requests()) {
+    for (ClientSession.Completed request : client.requests()) {
       bytes += Long.BYTES + OutcomeCodec.size(request.outcome());
     }
     makeRoom(SnapshotFormat.CLIENTS, bytes);
@@ -215,7 +215,7 @@ public final class SnapshotWriter {
         .putLong(client.lastSeenMillis())
         .putLong(client.forgottenUpTo())
         .putInt(client.requests().size());
-    for (ClientRequests.Answered request : client.requests()) {
+    for (ClientSession.Completed request : client.requests()) {
       OutcomeCodec.encode(request.outcome(), block.putLong(request.sequence()));
     }
     endFullBlock(SnapshotFormat.CLIENTS);

@@ -10,7 +10,7 @@ import io.raftkv.adapters.storage.segment.DurableMark;
 import io.raftkv.adapters.storage.segment.Segment;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
-import io.raftkv.adapters.storage.snapshot.SnapshotKeeper;
+import io.raftkv.adapters.storage.snapshot.Snapshotter;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.LogStart;
@@ -31,13 +31,13 @@ final class OpenedLog {
   private static final Logger LOG = LogManager.getLogger(OpenedLog.class);
 
   private final LogWriter writer;
-  private final SnapshotKeeper keeper;
+  private final Snapshotter keeper;
   private final WalThreads threads;
   private final Closeable lock;
   private long countedWrites;
   private long countedBytes;
 
-  private OpenedLog(LogWriter writer, SnapshotKeeper keeper, WalThreads threads, Closeable lock) {
+  private OpenedLog(LogWriter writer, Snapshotter keeper, WalThreads threads, Closeable lock) {
     this.writer = writer;
     this.keeper = keeper;
     this.threads = threads;
@@ -104,10 +104,10 @@ final class OpenedLog {
                   environment.salts(),
                   segment,
                   recovered.lastIndex());
-          SnapshotKeeper keeper =
-              new SnapshotKeeper(
+          Snapshotter keeper =
+              new Snapshotter(
                   snapshots,
-                  new Compaction(folder, segments, options, observer),
+                  new LogCompaction(folder, segments, options, observer),
                   options.snapshotEvery(),
                   observer,
                   state,

@@ -37,7 +37,7 @@ final class SegmentAllocator {
   /** Removes the unfinished files of an earlier process. The spare file is always made anew. */
   void removeLeftovers() throws IOException {
     folder.delete(LARGE);
-    folder.delete(Compaction.BEING_REMOVED);
+    folder.delete(LogCompaction.BEING_REMOVED);
   }
 
   /** Starts to make a spare file, unless a spare file exists or is being made. */

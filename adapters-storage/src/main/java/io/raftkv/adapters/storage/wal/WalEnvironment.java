@@ -25,6 +25,6 @@ interface WalEnvironment {
 
   /** Returns the environment of a log in a data folder of the machine's file system. */
   static WalEnvironment of(Path dataFolder, DataKeys keys) {
-    return new DataFolder(dataFolder, keys);
+    return new FolderWalEnvironment(dataFolder, keys);
   }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the encryption of batches and files. */
 final class DataKeysTest {
-  private static final int CHUNK = Chunks.PLAIN_BYTES;
+  private static final int CHUNK = EncryptedChunks.PLAIN_BYTES;
   private static final int STORED_CHUNK = CHUNK + Gcm.TAG_BYTES;
 
   private final DataKeys keys = DataKeys.temporary();

@@ -8,9 +8,9 @@ import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.Actor;
 import io.raftkv.domain.access.ApiKey;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.Credential;
-import io.raftkv.domain.access.CredentialDemand;
 import io.raftkv.domain.access.KeyDigest;
 import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.access.NamedRole;
@@ -19,12 +19,12 @@ import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
-import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
@@ -62,11 +62,12 @@ final class BatchCodecTest {
     Command.Put leased = new Command.Put(key(), Value.EMPTY, 5, Precondition.NONE, 7);
     assertEquals(1, format(plain));
     assertEquals(1, format(new Command.Batch(List.of(plain))));
-    assertEquals(1, format(new Command.Once(id(), plain)));
+    assertEquals(1, format(new Command.Idempotent(id(), plain)));
     assertEquals(2, format(leased));
     assertEquals(2, format(new Command.Batch(List.of(plain, leased))));
     assertEquals(2, format(new Command.Txn(List.of(), List.of(), List.of(leased))));
-    assertEquals(2, format(new Command.SentBy(authority(), new Command.Once(id(), leased))));
+    assertEquals(
+        2, format(new Command.Authenticated(authority(), new Command.Idempotent(id(), leased))));
     assertEquals(2, format(new Command.GrantLease(7, 8)));
     assertEquals(5, format(new Command.GrantLease(7, 8, LeaseOwner.NO_ROOT)));
     assertEquals(2, format(new Command.RevokeLease(7)));
@@ -75,7 +76,7 @@ final class BatchCodecTest {
     assertEquals(
         3,
         format(
-            new Command.SentBy(
+            new Command.Authenticated(
                 authority(), new Command.ChangeAccess(new AccessChange.DeleteRole("app")))));
   }
 
@@ -126,14 +127,14 @@ final class BatchCodecTest {
             case 13 -> new Command.Compact(random.nextLong(Long.MAX_VALUE));
             case 14 -> new Command.OrderedTxn(branches(3), random.nextInt());
             case 15 -> deleteRange();
-            case 16 -> new Command.LeapAhead(random.nextLong(Command.LeapAhead.ABOVE_MAX));
+            case 16 -> new Command.BumpRevision(random.nextLong(Command.BumpRevision.ABOVE_MAX));
             case 8 -> txn();
-            case 9 -> new Command.NameStore(random.nextLong(1, Long.MAX_VALUE));
-            case 5 -> new Command.Once(id(), change());
-            case 6 -> new Command.SentBy(authority(), by());
+            case 9 -> new Command.SetStoreId(random.nextLong(1, Long.MAX_VALUE));
+            case 5 -> new Command.Idempotent(id(), change());
+            case 6 -> new Command.Authenticated(authority(), by());
             case 7 -> new Command.ChangeAccess(accessChange());
             case 0 -> new Command.SetDeadline(key(), random.nextLong());
-            case 1 -> new Command.Expire(List.of(new Command.Lapsed(key(), random.nextLong())));
+            case 1 -> new Command.Expire(List.of(new Command.ExpiredKey(key(), random.nextLong())));
             case 2 -> new Command.Batch(List.of(change(), change(), change()));
             default -> change();
           });
@@ -158,32 +159,32 @@ final class BatchCodecTest {
         random.nextLong(Long.MAX_VALUE));
   }
 
-  private Branches branches(int depth) {
-    List<Branches.Condition> conditions = new ArrayList<>();
+  private TxnTree branches(int depth) {
+    List<TxnTree.Condition> conditions = new ArrayList<>();
     for (int i = random.nextInt(3); i > 0; i--) {
-      conditions.add(new Branches.Condition(range(), relation(), operand()));
+      conditions.add(new TxnTree.Condition(range(), relation(), operand()));
     }
-    return new Branches(conditions, steps(depth), steps(depth));
+    return new TxnTree(conditions, steps(depth), steps(depth));
   }
 
-  private List<Branches.Step> steps(int depth) {
-    List<Branches.Step> steps = new ArrayList<>();
+  private List<TxnTree.Step> steps(int depth) {
+    List<TxnTree.Step> steps = new ArrayList<>();
     for (int i = random.nextInt(4); i > 0; i--) {
       steps.add(
           switch (random.nextInt(depth == 0 ? 3 : 4)) {
             case 0 ->
-                new Branches.Write.Rewrite(
+                new TxnTree.Write.Rewrite(
                     key(),
                     random.nextBoolean() ? null : Value.wrap(bytes(0, 9)),
                     random.nextBoolean()
                         ? null
-                        : new Branches.Lifetime(random.nextLong(), random.nextLong(1L << 62)));
-            case 1 -> new Branches.Write.Delete(range());
+                        : new TxnTree.Lifetime(random.nextLong(), random.nextLong(1L << 62)));
+            case 1 -> new TxnTree.Write.Delete(range());
             case 2 ->
-                new Branches.Write.Put(
+                new TxnTree.Write.Put(
                     new Command.Put(
                         key(), Value.wrap(bytes(0, 9)), random.nextLong(), Precondition.NONE));
-            default -> new Branches.Step.Nested(branches(depth - 1));
+            default -> new TxnTree.Step.Nested(branches(depth - 1));
           });
     }
     return steps;
@@ -203,15 +204,16 @@ final class BatchCodecTest {
   void batchHasTheOldestFormatThatCanExpressIt() {
     Command first = change();
     assertEquals(1, encode(new CommandBatch(1, List.of(first, txn())))[0]);
-    Command later = new Command.SentBy(authority(), new Command.Once(id(), deleteRange()));
+    Command later =
+        new Command.Authenticated(authority(), new Command.Idempotent(id(), deleteRange()));
     assertEquals(2, encode(new CommandBatch(1, List.of(first, later)))[0]);
   }
 
   private Command by() {
     return switch (random.nextInt(5)) {
       case 3 -> new Command.RevokeLease(lease());
-      case 4 -> new Command.Once(id(), deleteRange());
-      case 0 -> new Command.Once(id(), random.nextBoolean() ? change() : txn());
+      case 4 -> new Command.Idempotent(id(), deleteRange());
+      case 0 -> new Command.Idempotent(id(), random.nextBoolean() ? change() : txn());
       case 1 -> new Command.ChangeAccess(accessChange());
       default -> change();
     };
@@ -251,14 +253,14 @@ final class BatchCodecTest {
     };
   }
 
-  private Authority authority() {
+  private AuthContext authority() {
     Credential credential =
         switch (random.nextInt(3)) {
           case 0 -> new Credential.Key(uuid());
           case 1 -> new Credential.Token(uuid(), random.nextLong());
           default -> new Credential.Certificate();
         };
-    return new Authority(new Actor(uuid(), credential), random.nextLong());
+    return new AuthContext(new Actor(uuid(), credential), random.nextLong());
   }
 
   private AccessChange accessChange() {
@@ -281,11 +283,11 @@ final class BatchCodecTest {
       case 15 -> new AccessChange.RevokePermission("app", permission("a").range());
       case 16 -> new AccessChange.GrantRole(uuid(), "app", random.nextLong());
       case 17 -> new AccessChange.RevokeRole(uuid(), "app", random.nextLong());
-      case 18 -> new AccessChange.DemandCredentials(new CredentialDemand("s".repeat(43)));
-      case 19 -> new AccessChange.EndDemand();
+      case 18 -> new AccessChange.EnableAuth(new AuthEnabled("s".repeat(43)));
+      case 19 -> new AccessChange.DisableAuth();
       case 9 -> new AccessChange.Revoke(new RevokedToken(uuid(), uuid(), random.nextLong(99)));
       default ->
-          new AccessChange.NoteUse(
+          new AccessChange.RecordKeyUse(
               List.of(
                   new AccessChange.Use(uuid(), random.nextLong()),
                   new AccessChange.Use(uuid(), random.nextLong())));

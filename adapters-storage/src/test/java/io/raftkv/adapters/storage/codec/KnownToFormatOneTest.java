@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AccessRefusal;
+import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.access.Denial;
-import io.raftkv.domain.access.DirectoryEntry;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Outcome;
@@ -31,21 +31,18 @@ final class KnownToFormatOneTest {
       Set.of(
           "AddRole",
           "AlreadyCompacted",
+          "AuthEnabled",
+          "BumpRevision",
           "Compact",
           "Compacted",
-          "CredentialDemand",
           "DeleteRange",
           "DeleteRole",
-          "DemandCredentials",
-          "EndDemand",
-          "Elsewhere",
+          "DisableAuth",
+          "EnableAuth",
           "EndLeases",
-          "ForClaims",
-          "ForShards",
           "GrantLease",
           "GrantPermission",
           "GrantRole",
-          "LeapAhead",
           "Lease",
           "LeaseExists",
           "LeaseGranted",
@@ -59,9 +56,12 @@ final class KnownToFormatOneTest {
           "RevokeLease",
           "RevokePermission",
           "RevokeRole",
-          "ShardStepDone",
-          "ShardStepRefused",
-          "TooManyKeys");
+          "ShardCommandApplied",
+          "ShardCommandRejected",
+          "ShardOp",
+          "TooManyKeys",
+          "TwoPhaseOp",
+          "WrongShard");
 
   private static void assertKinds(Class<?> sealed, String... kinds) {
     Set<String> known = kinds(sealed);
@@ -87,15 +87,15 @@ final class KnownToFormatOneTest {
   void newKindsNeedANewFormat() {
     assertKinds(
         Command.class,
+        "Authenticated",
         "Batch",
         "ChangeAccess",
         "Delete",
         "Expire",
-        "NameStore",
-        "Once",
+        "Idempotent",
         "Put",
-        "SentBy",
         "SetDeadline",
+        "SetStoreId",
         "Txn");
     assertKinds(Precondition.class, "Absent", "Exists", "None", "RevisionIn", "VersionIs");
     assertKinds(Operand.class, "Content", "CreateRevision", "ModRevision", "Version");
@@ -107,14 +107,14 @@ final class KnownToFormatOneTest {
         "CreateFirstAdmin",
         "DeleteKey",
         "DeleteUser",
-        "NoteUse",
+        "RecordKeyUse",
         "ResetAdmin",
         "Revoke",
         "SetDisabled",
         "SetPassword",
         "SetRole",
         "SetScope");
-    assertKinds(DirectoryEntry.class, "ApiKey", "DirectoryHead", "RevokedToken", "User");
+    assertKinds(AuthEntry.class, "ApiKey", "AuthRevision", "RevokedToken", "User");
     assertKinds(
         Outcome.class,
         "AccessChanged",
@@ -128,7 +128,7 @@ final class KnownToFormatOneTest {
         "PreconditionFailed",
         "RequestForgotten",
         "RequestIdReused",
-        "StoreNamed",
+        "StoreIdSet",
         "TooManyClients",
         "TxnApplied",
         "Written");

@@ -28,7 +28,7 @@ final class OutcomeCodecTest {
             4, false, List.of(new Outcome.Effect(0, true), new Outcome.Effect(9, false))),
         new Outcome.DeadlineSet(5),
         new Outcome.Expired(6, 7),
-        new Outcome.StoreNamed(-8),
+        new Outcome.StoreIdSet(-8),
         new Outcome.PreconditionFailed(1, 2, 3),
         new Outcome.KeyNotFound(),
         new Outcome.RequestForgotten(8),

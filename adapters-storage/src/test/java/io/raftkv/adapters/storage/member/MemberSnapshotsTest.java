@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.SnapshotReply;
-import io.raftkv.application.port.EarlierEntries;
+import io.raftkv.application.port.LogPrefix;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.application.port.SnapshotObserver;
@@ -20,11 +20,11 @@ import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateLoader;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -71,7 +71,7 @@ final class MemberSnapshotsTest {
   }
 
   private SnapshotStore.Opened open() throws IOException {
-    return snapshots.open(ReplicatedState.of(machine), EarlierEntries.NONE, oldest::add);
+    return snapshots.open(ReplicatedState.of(machine), LogPrefix.NONE, oldest::add);
   }
 
   private SnapshotStore.Opened reopen() throws IOException {
@@ -93,7 +93,7 @@ final class MemberSnapshotsTest {
     return reply.join();
   }
 
-  private View putAndTakeSnapshot(long term, long index) {
+  private AppliedState putAndTakeSnapshot(long term, long index) {
     put(term, index);
     assertInstanceOf(SnapshotReply.Taken.class, request());
     return machine.view();
@@ -115,10 +115,10 @@ final class MemberSnapshotsTest {
   void newestSnapshotIsLoadedAndTheOlderOneLimitsTheLog() throws IOException {
     assertEquals(new SnapshotStore.Opened.Loaded(null), open());
     assertNull(snapshots.newest());
-    View first = putAndTakeSnapshot(3, 7);
+    AppliedState first = putAndTakeSnapshot(3, 7);
     assertEquals(first, snapshots.newest());
     assertEquals(-1, snapshots.oldest());
-    View second = putAndTakeSnapshot(4, 9);
+    AppliedState second = putAndTakeSnapshot(4, 9);
     assertEquals(second, snapshots.newest());
     assertEquals(7, snapshots.oldest());
     assertEquals(List.of(7L), oldest);
@@ -134,14 +134,14 @@ final class MemberSnapshotsTest {
     snapshots.applied(999, 10);
     snapshots.applied(1, 10);
     assertInstanceOf(SnapshotReply.Taken.class, request()); // taken after the due one
-    View newest = snapshots.newest();
+    AppliedState newest = snapshots.newest();
     assertEquals(1, newest == null ? 0 : newest.appliedIndex());
   }
 
   @Test
   void adoptedSnapshotIsVerifiedAndBecomesTheNewest() throws Exception {
     open();
-    View theirs = putAndTakeSnapshot(5, 50);
+    AppliedState theirs = putAndTakeSnapshot(5, 50);
     byte[] bytes;
     try (InputStream in = snapshots.read()) {
       bytes = in.readAllBytes();
@@ -163,7 +163,7 @@ final class MemberSnapshotsTest {
     }
   }
 
-  private static View checked(View loaded, View expected) {
+  private static AppliedState checked(AppliedState loaded, AppliedState expected) {
     assertEquals(expected, loaded);
     return loaded;
   }
@@ -174,7 +174,7 @@ final class MemberSnapshotsTest {
 
     OtherNode(Path folder) throws IOException {
       snapshots = new MemberSnapshots(folder, DataKeys.none(), 1_000, NO_OBSERVER);
-      snapshots.open(ReplicatedState.of(machine()), EarlierEntries.NONE, index -> {});
+      snapshots.open(ReplicatedState.of(machine()), LogPrefix.NONE, index -> {});
     }
 
     @Override
@@ -186,7 +186,7 @@ final class MemberSnapshotsTest {
   @Test
   void damagedSnapshotIsSkippedIfALogCanReplaceIt() throws IOException {
     open();
-    View first = putAndTakeSnapshot(1, 1);
+    AppliedState first = putAndTakeSnapshot(1, 1);
     putAndTakeSnapshot(1, 2);
     Files.writeString(MemberSnapshots.memberFile(folder), "of a member");
     damage(newestFile());
@@ -213,7 +213,7 @@ final class MemberSnapshotsTest {
     String reason =
         assertInstanceOf(
                 SnapshotStore.Opened.Refused.class,
-                second.open(ReplicatedState.of(machine()), EarlierEntries.NONE, index -> {}))
+                second.open(ReplicatedState.of(machine()), LogPrefix.NONE, index -> {}))
             .reason();
     assertTrue(reason.contains("is in use"), reason);
     snapshots.close();

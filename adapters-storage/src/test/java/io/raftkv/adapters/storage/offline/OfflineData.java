@@ -16,10 +16,10 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -36,14 +36,14 @@ final class OfflineData {
     return new CommandBatch(
         1_000 + number,
         List.of(
-            new Command.Once(
+            new Command.Idempotent(
                 new RequestId("client", number),
                 new Command.Put(
                     Key.of("k" + number % 7),
                     Value.of("v" + number),
                     9_000_000,
                     Precondition.NONE)),
-            new Command.NameStore(number)));
+            new Command.SetStoreId(number)));
   }
 
   /**
@@ -51,7 +51,7 @@ final class OfflineData {
    *
    * @param snapshotAfter the number of entries after which a snapshot is taken; 0 for no snapshot
    */
-  static View fill(Path data, int entries, int snapshotAfter) throws IOException {
+  static AppliedState fill(Path data, int entries, int snapshotAfter) throws IOException {
     WriteAheadLog log =
         new WriteAheadLog(
             data,
@@ -75,7 +75,7 @@ final class OfflineData {
   }
 
   /** Starts the log and returns the recovered state. */
-  static View start(Path data) throws IOException {
+  static AppliedState start(Path data) throws IOException {
     return fill(data, 0, 0);
   }
 }

@@ -7,25 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
-import io.raftkv.adapters.storage.member.FirstMembers;
+import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.snapshot.SnapshotReader;
-import io.raftkv.application.port.StoppedMember;
-import io.raftkv.domain.command.ClaimStep;
+import io.raftkv.application.port.OfflineMember;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.Arrival;
-import io.raftkv.domain.shard.Claim;
-import io.raftkv.domain.shard.Edit;
-import io.raftkv.domain.shard.Move;
+import io.raftkv.domain.shard.Mutation;
+import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.shard.TxnIntent;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.Lease;
 import io.raftkv.domain.state.Retention;
@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Recovers folders with shards into a backup, and restores that backup. */
 final class ShardToolsTest {
   private static final KeyRange RANGE = new KeyRange(Key.of("m"), true, Key.of("n"), false);
-  private static final Move MOVE = new Move(1, false);
+  private static final RangeTransfer MOVE = new RangeTransfer(1, false);
   private static final Map<String, String> NODES = Map.of("x", "x:1", "y", "y:1");
 
   @TempDir private Path folder;
@@ -60,33 +60,34 @@ final class ShardToolsTest {
               put("a", 0),
               put("m1", 0),
               put("z", 0),
-              step(new ShardStep.Add(RANGE, Map.of("n2", "n2:1"))),
-              step(new ShardStep.Advance(1, Shard.Stage.FILLING, true)),
-              step(new ShardStep.Release(1, MOVE, RANGE)),
-              step(new ShardStep.Advance(1, Shard.Stage.SERVING, false))));
+              step(new ShardCommand.Add(RANGE, Map.of("n2", "n2:1"))),
+              step(new ShardCommand.SetStage(1, Shard.Stage.FILLING, true)),
+              step(new ShardCommand.Release(1, MOVE, RANGE)),
+              step(new ShardCommand.SetStage(1, Shard.Stage.SERVING, false))));
   private final List<Command> shard =
       new ArrayList<>(
           List.of(
-              step(new ShardStep.Discard(1, RANGE, 1)),
-              step(new ShardStep.Hold(1, MOVE, RANGE, 9)),
+              step(new ShardCommand.Discard(1, RANGE, 1)),
+              step(new ShardCommand.Acquire(1, MOVE, RANGE, 9)),
               step(
-                  new ShardStep.CopyLease(
-                      new Arrival.LeaseCopy(7, new Lease(7, 5_000, 1).timeToLiveOfCopies()))),
+                  new ShardCommand.CopyLease(
+                      new TransferredKey.LeaseCopy(
+                          7, new Lease(7, 5_000, 1).timeToLiveOfCopies()))),
               put("m2", 7)));
   private final ShardRecovery recovery = new ShardRecovery();
 
-  private record Logged(List<Command> commands) implements StoppedMember {
+  private record Logged(List<Command> commands) implements OfflineMember {
     @Override
-    public StoppedMember.Identity identity() {
-      return new StoppedMember.Identity("n1", "c", false);
+    public OfflineMember.Identity identity() {
+      return new OfflineMember.Identity("n1", "c", false);
     }
 
     @Override
-    public StoppedMember.Log read(long after, Consumer<LogEntry> batches) {
+    public OfflineMember.Log read(long after, Consumer<LogEntry> batches) {
       for (int i = (int) after; i < commands.size(); i++) {
         batches.accept(new LogEntry(1, i + 1L, new CommandBatch(1_000, List.of(commands.get(i)))));
       }
-      return new StoppedMember.Log.Sound("raft", 1, commands.size(), 1, null, -1);
+      return new OfflineMember.Log.Sound("raft", 1, commands.size(), 1, null, -1);
     }
 
     @Override
@@ -114,8 +115,8 @@ final class ShardToolsTest {
     return new Command.Put(Key.of(key), Value.of("v"), 0, Precondition.NONE, lease);
   }
 
-  private static Command step(ShardStep step) {
-    return new Command.ForShards(step);
+  private static Command step(ShardCommand step) {
+    return new Command.ShardOp(step);
   }
 
   private Path old() throws IOException {
@@ -140,8 +141,7 @@ final class ShardToolsTest {
     StateMachine state = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
     StateLoader loader = state.loader();
     try (InputStream in = Files.newInputStream(file)) {
-      state.install(
-          loader, SnapshotReader.load(Restoration.source(in, Progress.NONE), loader).view());
+      state.install(loader, SnapshotReader.load(Restorer.source(in, Progress.NONE), loader).view());
     }
     return state;
   }
@@ -160,10 +160,10 @@ final class ShardToolsTest {
     }
   }
 
-  private Restoration.Result restore(Path file, String data, @Nullable NewCluster cluster)
+  private Restorer.Result restore(Path file, String data, @Nullable NewCluster cluster)
       throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
-      return ShardRestoration.of(
+      return ShardRestorer.of(
           in, "backup", folder.resolve(data), DataKeys.none(), cluster, Progress.NONE);
     }
   }
@@ -179,8 +179,8 @@ final class ShardToolsTest {
         recovery.gaps());
     assertTrue(
         assertInstanceOf(
-                LostQuorum.Result.Refused.class,
-                LostQuorum.of(old(), DataKeys.none(), new Logged(first), false, Progress.NONE))
+                QuorumRecovery.Result.Refused.class,
+                QuorumRecovery.of(old(), DataKeys.none(), new Logged(first), false, Progress.NONE))
             .reason()
             .contains("--to-backup"));
   }
@@ -200,11 +200,14 @@ final class ShardToolsTest {
   void aCommittedTransactionIsFinished() throws Exception {
     UUID id = UUID.randomUUID();
     first.add(
-        new Command.ForClaims(
-            new ClaimStep.Take(id, 0, KeyRanges.of(List.of(KeyRange.of(Key.of("a")))))));
-    shard.add(new Command.ForClaims(new ClaimStep.Take(id, 0, KeyRanges.of(List.of(RANGE)))));
-    Claim.Share owed = new Claim.Share(1, List.of(new Edit.Put(Key.of("m3"), Value.EMPTY, 0, 0)));
-    first.add(new Command.ForClaims(new ClaimStep.Commit(id, List.of(), List.of(owed), null)));
+        new Command.TwoPhaseOp(
+            new TwoPhaseCommand.Prepare(id, 0, KeyRanges.of(List.of(KeyRange.of(Key.of("a")))))));
+    shard.add(
+        new Command.TwoPhaseOp(new TwoPhaseCommand.Prepare(id, 0, KeyRanges.of(List.of(RANGE)))));
+    TxnIntent.ShardWrites owed =
+        new TxnIntent.ShardWrites(1, List.of(new Mutation.Put(Key.of("m3"), Value.EMPTY, 0, 0)));
+    first.add(
+        new Command.TwoPhaseOp(new TwoPhaseCommand.Commit(id, List.of(), List.of(owed), null)));
     assertEquals(List.of("a", "m2", "m3", "z"), keys(backup(first, shard)));
   }
 
@@ -243,15 +246,15 @@ final class ShardToolsTest {
     }
     assertEquals(-1, Files.mismatch(snapshot("x"), snapshot("y")));
     assertEquals(List.of("a", "z"), keys(snapshot("y")));
-    assertTrue(load(snapshot("y")).image().shards().contains(new ShardEntry.Loan(7, 1)));
+    assertTrue(load(snapshot("y")).image().shards().contains(new ShardEntry.LeaseShard(7, 1)));
     assertFalse(Files.exists(folder.resolve("y/shards")));
     assertEquals(List.of("m2"), keys(snapshot("x/shards/1")));
     assertTrue(load(snapshot("x/shards/1")).leases().all().getFirst().isCopy());
-    assertEquals(Map.of("x", "x:1"), FirstMembers.of(folder.resolve("x/shards/1")));
-    assertInstanceOf(Restoration.Result.Refused.class, restore(backup, "x", null));
+    assertEquals(Map.of("x", "x:1"), InitialMembersFile.of(folder.resolve("x/shards/1")));
+    assertInstanceOf(Restorer.Result.Refused.class, restore(backup, "x", null));
     assertTrue(StoredShards.isPartial(snapshot("x/shards/1"), DataKeys.none()));
     assertEquals(
-        new Restoration.Result.Refused(ShardRestoration.partial("backup")),
+        new Restorer.Result.Refused(ShardRestorer.partial("backup")),
         restore(snapshot("x"), "part", null));
   }
 
@@ -260,7 +263,7 @@ final class ShardToolsTest {
     Path backup = backup(first, shard);
     Files.write(backup, new byte[1], StandardOpenOption.APPEND);
     assertInstanceOf(
-        Restoration.Result.Refused.class, restore(backup, "x", new NewCluster("x", NODES, 2)));
-    assertNull(Restoration.objection(folder.resolve("x")));
+        Restorer.Result.Refused.class, restore(backup, "x", new NewCluster("x", NODES, 2)));
+    assertNull(Restorer.objection(folder.resolve("x")));
   }
 }

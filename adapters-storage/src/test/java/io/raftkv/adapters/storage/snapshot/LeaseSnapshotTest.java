@@ -11,12 +11,12 @@ import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateLoader;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -81,7 +81,7 @@ final class LeaseSnapshotTest {
     return read;
   }
 
-  private void assertSame(View expected, StateMachine read) {
+  private void assertSame(AppliedState expected, StateMachine read) {
     assertEquals(expected, read.view());
     assertEquals(machine.leases().all(), read.leases().all());
     assertEquals(List.of(Key.of("a")), List.copyOf(keys(read, 7)));
@@ -97,7 +97,7 @@ final class LeaseSnapshotTest {
   void aSnapshotKeepsLeasesStoreAndOrigin() throws Exception {
     assertEquals(6, written(false)[7]);
     assertSame(machine.view(), read(written(false)));
-    apply(new Command.NameStore(STORE));
+    apply(new Command.SetStoreId(STORE));
     assertSame(machine.view(), read(written(false)));
     assertSame(machine.view().asRestored(), read(written(true)));
   }
@@ -112,7 +112,7 @@ final class LeaseSnapshotTest {
 
   @Test
   void aSeedIsWhatTheWriterWouldHaveWritten() throws IOException {
-    apply(new Command.NameStore(STORE));
+    apply(new Command.SetStoreId(STORE));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     new SeedCopy(into(out), true).write(ByteBuffer.wrap(written(false)));
     assertArrayEquals(written(true), out.toByteArray());

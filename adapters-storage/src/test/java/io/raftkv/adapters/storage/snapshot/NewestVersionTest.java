@@ -8,32 +8,32 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.storage.disk.DiskInputStream;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.CredentialDemand;
+import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.LeaseOwner;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
-import io.raftkv.domain.command.Branches;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.Move;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.RangeTransfer;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.ChangeListener;
-import io.raftkv.domain.state.Footprint;
+import io.raftkv.domain.state.MemoryEstimate;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateLoader;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -80,23 +80,22 @@ final class NewestVersionTest {
   static Stream<Command> commands() {
     return Stream.of(
         new Command.Compact(1),
-        new Command.Once(
+        new Command.Idempotent(
             ID,
             new Command.Put(
                 Key.of("k".repeat(70_000)), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE)),
-        new Command.Once(ID, new Command.DeleteRange(List.of(KeyRange.ALL), 9, 9, false, 0)),
-        new Command.Once(
+        new Command.Idempotent(ID, new Command.DeleteRange(List.of(KeyRange.ALL), 9, 9, false, 0)),
+        new Command.Idempotent(
             ID,
             new Command.OrderedTxn(
-                new Branches(
-                    List.of(), List.of(new Branches.Write.Delete(KeyRange.ALL)), List.of()),
+                new TxnTree(List.of(), List.of(new TxnTree.Write.Delete(KeyRange.ALL)), List.of()),
                 9)));
   }
 
   @ParameterizedTest
   @MethodSource("commands")
   void newThingsSurviveARestartAndARestore(Command command) throws Exception {
-    apply(new Command.NameStore(5));
+    apply(new Command.SetStoreId(5));
     apply(new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE));
     assertEquals(4, version(write()));
     Outcome first = apply(command);
@@ -105,7 +104,7 @@ final class NewestVersionTest {
 
     StateMachine restarted = machine();
     StateLoader loader = restarted.loader();
-    View view = folder.load(stored, loader).view();
+    AppliedState view = folder.load(stored, loader).view();
     restarted.install(loader, view);
     assertEquals(machine.view(), restarted.view());
     Outcome again =
@@ -135,8 +134,8 @@ final class NewestVersionTest {
   void shardsSurviveARestart() throws Exception {
     apply(new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE));
     KeyRange moved = KeyRange.prefix("m/".getBytes(StandardCharsets.UTF_8));
-    apply(new Command.ForShards(new ShardStep.Add(moved, Map.of("n1", "host:7000"))));
-    apply(new Command.ForShards(new ShardStep.Release(1, new Move(1, false), moved)));
+    apply(new Command.ShardOp(new ShardCommand.Add(moved, Map.of("n1", "host:7000"))));
+    apply(new Command.ShardOp(new ShardCommand.Release(1, new RangeTransfer(1, false), moved)));
     SnapshotFolder.Stored stored = write();
     assertEquals(8, version(stored));
     StateMachine restarted = machine();
@@ -156,12 +155,12 @@ final class NewestVersionTest {
     Permission permission = new Permission(Permission.Type.WRITE, KeyRange.of(Key.of("a")));
     change(new AccessChange.AddRole(new NamedRole("app", List.of(permission))));
     change(new AccessChange.GrantRole(root.id(), "app", 1));
-    change(new AccessChange.DemandCredentials(new CredentialDemand("s".repeat(43))));
+    change(new AccessChange.EnableAuth(new AuthEnabled("s".repeat(43))));
     SnapshotFolder.Stored stored = write();
     assertEquals(7, version(stored));
     StateMachine restarted = machine();
     StateLoader loader = restarted.loader();
-    View view = folder.load(stored, loader).view();
+    AppliedState view = folder.load(stored, loader).view();
     restarted.install(loader, view);
     assertEquals(machine.directory().entries(), restarted.directory().entries());
     assertTrue(restarted.directory().demandsCredentials());
@@ -197,9 +196,9 @@ final class NewestVersionTest {
     StateLoader loader = restored.loader();
     restored.install(loader, folder.load(seed.stored(), loader).view());
     assertEquals(machine.leases().all(), restored.leases().all());
-    assertEquals(Footprint.LEASE_BYTES, restored.leases().bytesOfRoots(KeyRange.ALL));
+    assertEquals(MemoryEstimate.LEASE_BYTES, restored.leases().bytesOfRoots(KeyRange.ALL));
 
-    apply(new Command.ForShards(new ShardStep.Add(KeyRange.of(Key.of("m")), Map.of("n1", "h:1"))));
+    apply(new Command.ShardOp(new ShardCommand.Add(KeyRange.of(Key.of("m")), Map.of("n1", "h:1"))));
     assertTrue(hasShards(write()));
     apply(new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE));
     apply(new Command.Compact(1));
@@ -208,7 +207,7 @@ final class NewestVersionTest {
 
   @Test
   void theDemandForFencesSurvivesARestart() throws Exception {
-    apply(new Command.ForShards(new ShardStep.RequireFences()));
+    apply(new Command.ShardOp(new ShardCommand.RequireFences()));
     SnapshotFolder.Stored stored = write();
     assertEquals(10, version(stored));
     assertTrue(hasShards(stored));
@@ -221,7 +220,7 @@ final class NewestVersionTest {
   @Test
   void oldThingsKeepTheOldVersion() throws IOException {
     apply(
-        new Command.Once(
+        new Command.Idempotent(
             ID,
             new Command.Put(Key.of("a"), Value.of("1"), Command.NO_DEADLINE, Precondition.NONE)));
     assertEquals(3, version(write()));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.disk.Folder;
-import io.raftkv.adapters.storage.disk.GradualRemoval;
+import io.raftkv.adapters.storage.disk.IncrementalDelete;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
@@ -77,7 +77,7 @@ final class RemovalTest {
       folder.sync();
       disk.failPowerAfter(crash);
       try {
-        GradualRemoval.remove(folder, "a.tmp");
+        IncrementalDelete.remove(folder, "a.tmp");
       } catch (IOException e) {
         assertTrue(disk.isOff(), e::toString);
       }

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.domain.command.Command;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateCheck;
-import io.raftkv.domain.state.View;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,9 +28,9 @@ final class SeedCopyTest {
   private static final long STORE = 0x0a1b_2c3d_4e5f_6071L;
 
   private static byte[] snapshot(long term, long storeId) {
-    View view = SnapshotBytes.view(SnapshotBytes.KEYS.size(), SnapshotBytes.hash());
+    AppliedState view = SnapshotBytes.view(SnapshotBytes.KEYS.size(), SnapshotBytes.hash());
     return SnapshotBytes.with(
-            new View(
+            new AppliedState(
                 term,
                 view.appliedIndex(),
                 view.revision(),
@@ -44,7 +44,7 @@ final class SeedCopyTest {
 
   /** Returns a seed copy of the sample snapshot, marked as restored or not. */
   private static byte[] copied(boolean restored) {
-    View view = SnapshotBytes.view(SnapshotBytes.KEYS.size(), SnapshotBytes.hash());
+    AppliedState view = SnapshotBytes.view(SnapshotBytes.KEYS.size(), SnapshotBytes.hash());
     return restored ? SnapshotBytes.with(view.asRestored()).withEnd() : snapshot(0, 0);
   }
 
@@ -93,7 +93,7 @@ final class SeedCopyTest {
     SimulatedDisk disk = new SimulatedDisk(new SplittableRandom(1));
     SnapshotFolder folder = new SnapshotFolder(disk.folder("snapshots"));
     SnapshotFolder.Adopted seed = folder.adoptSeed(source(snapshot(TERM, STORE)), true);
-    View view = folder.load(seed.stored(), new StateCheck()).view();
+    AppliedState view = folder.load(seed.stored(), new StateCheck()).view();
     assertEquals(0, view.appliedTerm());
     assertEquals(Command.NO_STORE_ID, view.storeId());
     assertTrue(view.restored());

@@ -5,10 +5,10 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.state.ClientRequests;
+import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.state.ClientSession;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateDigest;
-import io.raftkv.domain.state.View;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -25,14 +25,14 @@ final class SnapshotBytes {
   /** The keys in the snapshot. Each key is its own value. */
   static final List<String> KEYS = List.of("a", "b", "c");
 
-  private static final ClientRequests CLIENT =
-      new ClientRequests(
-          "me", 1_000, 0, List.of(new ClientRequests.Answered(5, new Outcome.Written(3, 1))));
+  private static final ClientSession CLIENT =
+      new ClientSession(
+          "me", 1_000, 0, List.of(new ClientSession.Completed(5, new Outcome.Written(3, 1))));
 
   private byte[] bytes;
 
   /** Creates a snapshot with a header and no blocks. */
-  SnapshotBytes(View view) {
+  SnapshotBytes(AppliedState view) {
     bytes = SnapshotFormat.header(new SnapshotHeader(view, 99), 0).array();
   }
 
@@ -45,7 +45,7 @@ final class SnapshotBytes {
   }
 
   /** Returns the same snapshot with this view in the header. */
-  static SnapshotBytes with(View view) {
+  static SnapshotBytes with(AppliedState view) {
     SnapshotBytes snapshot = new SnapshotBytes(view);
     return (view.storeId() == Command.NO_STORE_ID ? snapshot : snapshot.store(view.storeId()))
         .block(SnapshotFormat.KEYS, concat(entry("a"), entry("b")))
@@ -58,8 +58,8 @@ final class SnapshotBytes {
     return block(SnapshotFormat.STORE, ByteBuffer.allocate(8).putLong(id).array());
   }
 
-  static View view(long keys, StateDigest hash) {
-    return new View(0, INDEX, 3, keys, 1_000, hash);
+  static AppliedState view(long keys, StateDigest hash) {
+    return new AppliedState(0, INDEX, 3, keys, 1_000, hash);
   }
 
   /** Returns the state hash of the sound snapshot. */
@@ -80,7 +80,7 @@ final class SnapshotBytes {
   }
 
   static byte[] client() {
-    ClientRequests.Answered request = CLIENT.requests().getFirst();
+    ClientSession.Completed request = CLIENT.requests().getFirst();
     ByteBuffer out =
         ByteBuffer.allocate(
             SnapshotFormat.CLIENT_FIXED_BYTES + 2 + 8 + OutcomeCodec.size(request.outcome()));

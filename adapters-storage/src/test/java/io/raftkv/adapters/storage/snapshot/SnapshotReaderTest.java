@@ -9,9 +9,9 @@ import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateCheck;
 import io.raftkv.domain.state.StateDigest;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -49,7 +49,7 @@ final class SnapshotReaderTest {
 
   @Test
   void soundSnapshotIsLoaded() throws IOException, MalformedBytesException {
-    View view = SnapshotBytes.view(SnapshotBytes.KEYS.size(), SnapshotBytes.hash());
+    AppliedState view = SnapshotBytes.view(SnapshotBytes.KEYS.size(), SnapshotBytes.hash());
     assertEquals(
         new SnapshotHeader(view, 99), load(SnapshotBytes.sound().withEnd(), SnapshotBytes.INDEX));
   }
@@ -87,7 +87,8 @@ final class SnapshotReaderTest {
 
   @Test
   void storeIdentityMustBeTheFirstBlock() throws IOException, MalformedBytesException {
-    View view = SnapshotBytes.view(SnapshotBytes.KEYS.size(), SnapshotBytes.hash()).withStoreId(-9);
+    AppliedState view =
+        SnapshotBytes.view(SnapshotBytes.KEYS.size(), SnapshotBytes.hash()).withStoreId(-9);
     assertEquals(view, load(SnapshotBytes.with(view).withEnd(), SnapshotBytes.INDEX).view());
     assertMalformed(
         "it does not say whose it is",

@@ -30,7 +30,7 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.state.ClientRequests;
+import io.raftkv.domain.state.ClientSession;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateLoader;
 import io.raftkv.domain.state.StateMachine;
@@ -288,8 +288,8 @@ final class GoldenBytesTest {
         List.of(
             put,
             put,
-            new Command.Once(new RequestId("me", 5), other),
-            new Command.Once(new RequestId("me", 6), delete));
+            new Command.Idempotent(new RequestId("me", 5), other),
+            new Command.Idempotent(new RequestId("me", 6), delete));
     var _ = machine.apply(new LogEntry(9, 1, new CommandBatch(0x01020304L, commands)));
     return machine;
   }
@@ -345,13 +345,13 @@ final class GoldenBytesTest {
       assertEquals(List.of("ab = xyz, 2 1 2 0", "c = , 1 3 3 168496141"), keys(image));
       assertEquals(
           List.of(
-              new ClientRequests(
+              new ClientSession(
                   "me",
                   0x01020304L,
                   0,
                   List.of(
-                      new ClientRequests.Answered(5, new Outcome.Written(3, 1)),
-                      new ClientRequests.Answered(6, new Outcome.Deleted(3, false))))),
+                      new ClientSession.Completed(5, new Outcome.Written(3, 1)),
+                      new ClientSession.Completed(6, new Outcome.Deleted(3, false))))),
           image.clients());
     }
     return machine;

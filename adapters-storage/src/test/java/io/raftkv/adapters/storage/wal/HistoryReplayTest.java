@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import io.raftkv.adapters.storage.recovery.HistoryReplay;
 import io.raftkv.adapters.storage.segment.SegmentBytes;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
-import io.raftkv.adapters.storage.snapshot.SnapshotKeeper;
-import io.raftkv.application.port.EarlierEntries;
+import io.raftkv.adapters.storage.snapshot.Snapshotter;
+import io.raftkv.application.port.LogPrefix;
 import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.domain.command.LogEntry;
@@ -72,11 +72,11 @@ final class HistoryReplayTest {
   @Test
   void historyDoesNotDependOnTheSizeOfTheValues() throws IOException {
     folder.snapshot(2).snapshot(6);
-    EarlierEntries longLog =
-        new EarlierEntries() {
+    LogPrefix longLog =
+        new LogPrefix() {
           @Override
           public boolean reachBackTo(long first, long last, long bytes) {
-            return bytes >= 2 * SnapshotKeeper.longestInterval(0);
+            return bytes >= 2 * Snapshotter.longestInterval(0);
           }
 
           @Override

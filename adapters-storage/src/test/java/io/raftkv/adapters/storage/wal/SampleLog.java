@@ -5,8 +5,8 @@ import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
@@ -30,7 +30,7 @@ public final class SampleLog {
   /** The result of a start. */
   public sealed interface Start {
     /** The log started with this state. */
-    record Started(View view) implements Start {}
+    record Started(AppliedState view) implements Start {}
 
     /** The start was refused for this reason. */
     record Refused(String reason) implements Start {}

@@ -20,10 +20,10 @@ import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateImage;
 import io.raftkv.domain.state.StateLoader;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -195,7 +195,7 @@ final class WriteAheadLogTest {
 
   private record WithoutImages(ReplicatedState state) implements ReplicatedState {
     @Override
-    public View view() {
+    public AppliedState view() {
       return state.view();
     }
 
@@ -220,7 +220,7 @@ final class WriteAheadLogTest {
     }
 
     @Override
-    public void install(StateLoader loaded, View view) {
+    public void install(StateLoader loaded, AppliedState view) {
       state.install(loaded, view);
     }
   }

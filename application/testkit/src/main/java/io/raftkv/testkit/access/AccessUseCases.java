@@ -1,14 +1,14 @@
 package io.raftkv.testkit.access;
 
-import io.raftkv.application.access.AccessService;
 import io.raftkv.application.access.AccountService;
-import io.raftkv.application.access.Directory;
-import io.raftkv.application.access.FirstAdmin;
-import io.raftkv.application.access.KeyUse;
+import io.raftkv.application.access.AdminBootstrap;
+import io.raftkv.application.access.ApiKeyUsage;
+import io.raftkv.application.access.AuthStore;
 import io.raftkv.application.access.RoleService;
 import io.raftkv.application.access.SessionService;
-import io.raftkv.application.access.Stores;
-import io.raftkv.application.access.Tenants;
+import io.raftkv.application.access.StoreProvider;
+import io.raftkv.application.access.TenantQuotas;
+import io.raftkv.application.access.UserAuth;
 import io.raftkv.application.api.AccessControl;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Roles;
@@ -43,7 +43,7 @@ public final class AccessUseCases {
   private final Sessions sessions;
   private final Accounts accounts;
   private final Roles roles;
-  private final KeyUse keyUse;
+  private final ApiKeyUsage keyUse;
   private final StateMachine machine;
   private final GroupCommit groupCommit;
   private final ReadGate readGate;
@@ -67,11 +67,11 @@ public final class AccessUseCases {
     this.readGate = readGate;
     this.clock = clock;
     NumberedTokens tokens = new NumberedTokens();
-    keyUse = new KeyUse(machine::directory, groupCommit);
-    Stores stores = store::forCaller;
-    Tenants tenants = new Tenants(machine, _ -> 0);
+    keyUse = new ApiKeyUsage(machine::directory, groupCommit);
+    StoreProvider stores = store::forCaller;
+    TenantQuotas tenants = new TenantQuotas(machine, _ -> 0);
     access =
-        new AccessService(
+        new UserAuth(
             always,
             machine::directory,
             tokens,
@@ -83,8 +83,8 @@ public final class AccessUseCases {
             audit,
             AuthObserver.NONE,
             clock);
-    Directory directory =
-        new Directory(
+    AuthStore directory =
+        new AuthStore(
             always,
             machine::directory,
             groupCommit,
@@ -107,12 +107,13 @@ public final class AccessUseCases {
 
   /** Creates the first admin with {@link #ADMIN_PASSWORD} and {@link #ADMIN_KEY}. */
   public void createFirstAdmin() {
-    createFirstAdmin(new FirstAdmin.Secrets(ADMIN_PASSWORD, ADMIN_KEY, false));
+    createFirstAdmin(new AdminBootstrap.Secrets(ADMIN_PASSWORD, ADMIN_KEY, false));
   }
 
   /** Creates the first admin with these secrets. */
-  public void createFirstAdmin(FirstAdmin.Secrets secrets) {
-    new FirstAdmin(machine::directory, readGate, groupCommit, passwords, secrets, () -> true, clock)
+  public void createFirstAdmin(AdminBootstrap.Secrets secrets) {
+    new AdminBootstrap(
+            machine::directory, readGate, groupCommit, passwords, secrets, () -> true, clock)
         .attempt()
         .join();
   }
@@ -148,7 +149,7 @@ public final class AccessUseCases {
   }
 
   /** Returns the record of when API keys were used. */
-  public KeyUse keyUse() {
+  public ApiKeyUsage keyUse() {
     return keyUse;
   }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.access.FirstAdmin;
+import io.raftkv.application.access.AdminBootstrap;
 import io.raftkv.application.api.AccountReply;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.AuthReply;
@@ -318,7 +318,7 @@ final class AccessOverTimeTest {
     long revision = machine.directory().revision();
     useCases()
         .createFirstAdmin(
-            new FirstAdmin.Secrets("another-password", "another-key-of-admin", false));
+            new AdminBootstrap.Secrets("another-password", "another-key-of-admin", false));
     assertEquals(revision, machine.directory().revision());
     assertInstanceOf(
         AccountReply.NotKnown.class,
@@ -327,7 +327,7 @@ final class AccessOverTimeTest {
 
   @Test
   void anOperatorCanResetTheAdminPassword() {
-    useCases().createFirstAdmin(new FirstAdmin.Secrets("another-password", null, true));
+    useCases().createFirstAdmin(new AdminBootstrap.Secrets("another-password", null, true));
     assertInstanceOf(
         AccountReply.Done.class,
         useCases().sessions().login(HERE, "admin", "another-password").join());

@@ -22,8 +22,8 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.Retention;
-import io.raftkv.testkit.LiveStore;
 import io.raftkv.testkit.ScriptedLog;
+import io.raftkv.testkit.TestStore;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -37,8 +37,8 @@ final class LeaseAccessTest {
   private static final Origin HERE = Origin.of("127.0.0.1", true, "r1");
   private static final Duration LONG = Duration.ofMinutes(5);
 
-  private final LiveStore live =
-      new LiveStore(ScriptedLog::new, new Retention(100, 1 << 20), InstantSource.system());
+  private final TestStore live =
+      new TestStore(ScriptedLog::new, new Retention(100, 1 << 20), InstantSource.system());
 
   @BeforeEach
   void createFirstAdmin() {

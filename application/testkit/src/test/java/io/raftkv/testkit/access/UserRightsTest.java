@@ -13,8 +13,8 @@ import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.state.Retention;
-import io.raftkv.testkit.LiveStore;
 import io.raftkv.testkit.ScriptedLog;
+import io.raftkv.testkit.TestStore;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
@@ -30,8 +30,8 @@ final class UserRightsTest {
   /** Older versions have stored such roles, which no API shows. */
   @Test
   void aRoleBesideAnEmptyScopeDoesNotOutlastIt() {
-    try (LiveStore live =
-        new LiveStore(ScriptedLog::new, new Retention(100, 1 << 20), InstantSource.system())) {
+    try (TestStore live =
+        new TestStore(ScriptedLog::new, new Retention(100, 1 << 20), InstantSource.system())) {
       live.access().createFirstAdmin();
       Credentials key = new Credentials.ApiKey(AccessUseCases.ADMIN_KEY);
       AuthReply reply = live.access().access().authenticate(key, Origin.of("127.0.0.1", true, "r"));

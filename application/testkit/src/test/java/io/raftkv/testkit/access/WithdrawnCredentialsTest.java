@@ -20,8 +20,8 @@ import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.state.Retention;
-import io.raftkv.testkit.LiveStore;
 import io.raftkv.testkit.ScriptedLog;
+import io.raftkv.testkit.TestStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -40,8 +40,8 @@ final class WithdrawnCredentialsTest {
 
   private final AtomicLong millis = new AtomicLong(1_000_000);
   private final InstantSource clock = () -> Instant.ofEpochMilli(millis.get());
-  private final LiveStore live =
-      new LiveStore(ScriptedLog::new, new Retention(100, 1 << 20), clock);
+  private final TestStore live =
+      new TestStore(ScriptedLog::new, new Retention(100, 1 << 20), clock);
   private CompletableFuture<ReadBarrier.Reached> barrier = OPEN;
   private final AccessUseCases node = started();
 

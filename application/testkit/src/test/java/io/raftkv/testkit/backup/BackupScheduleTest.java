@@ -11,7 +11,7 @@ import io.raftkv.application.api.SnapshotReply;
 import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.backup.BackupSchedule;
-import io.raftkv.application.backup.KeepRule;
+import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.StoreBackups;
 import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.application.port.BackupFormat;
@@ -40,7 +40,7 @@ final class BackupScheduleTest {
   private static final Instant START = Instant.parse("2026-12-17T00:00:00Z");
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private final MemoryPlace place = new MemoryPlace();
+  private final MemoryBackupStore place = new MemoryBackupStore();
   private final List<String> told = new ArrayList<>();
   private Instant now = START;
   private long revision;
@@ -53,14 +53,14 @@ final class BackupScheduleTest {
     private final BackupSchedule schedule;
     private boolean leads;
 
-    Node(MemoryPlace at, boolean leads) {
+    Node(MemoryBackupStore at, boolean leads) {
       this.leads = leads;
       StoreBackups backups =
           new StoreBackups(
               at,
               this,
               this,
-              new KeepRule(3, 0),
+              new RetentionPolicy(3, 0),
               () -> now,
               new StoreIdentity(() -> storeId, BackupScheduleTest.this::name));
       schedule =
@@ -137,7 +137,7 @@ final class BackupScheduleTest {
 
   private CompletableFuture<WriteReply> name(Command command) {
     if (nameReply instanceof WriteReply.Applied) {
-      storeId = ((Command.NameStore) command).id();
+      storeId = ((Command.SetStoreId) command).id();
     }
     return CompletableFuture.completedFuture(nameReply);
   }
@@ -207,7 +207,7 @@ final class BackupScheduleTest {
 
   @Test
   void eachPlaceGetsItsOwnBackups() {
-    MemoryPlace other = new MemoryPlace();
+    MemoryBackupStore other = new MemoryBackupStore();
     pass(HOUR, new Node(place, true), new Node(other, false));
     assertEquals(1, place.names().size());
     assertEquals(1, other.names().size());

@@ -33,7 +33,7 @@ final class AccessProbe implements AutoCloseable {
   /** A call with the credential. */
   @FunctionalInterface
   interface Sent {
-    Answer send() throws IOException;
+    NodeResponse send() throws IOException;
   }
 
   /** Starts to repeat this call. */
@@ -47,7 +47,7 @@ final class AccessProbe implements AutoCloseable {
     while (!closed && refused.getOrDefault(name, 0) < CALLS_AFTER) {
       boolean late = revoked; // read before the call begins
       try {
-        Answer answer = sent.send();
+        NodeResponse answer = sent.send();
         if (answer.status() < 300) {
           served.merge(name, 1, Integer::sum);
           if (late) {

@@ -37,12 +37,12 @@ final class AccessSwitchIT {
     var _ = done(etcd(any, "auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}"));
   }
 
-  private static Answer etcd(ClusterNode node, String method, String body, String... headers)
+  private static NodeResponse etcd(ClusterNode node, String method, String body, String... headers)
       throws IOException {
     return Objects.requireNonNull(ETCD.get(node)).call("POST", "/v3/" + method, body, headers);
   }
 
-  private static Answer done(Answer answer) {
+  private static NodeResponse done(NodeResponse answer) {
     assertEquals(200, answer.status(), answer::toString);
     return answer;
   }
@@ -52,9 +52,9 @@ final class AccessSwitchIT {
   }
 
   /** Returns the answer of etcd's API with the status that our own API has for the same denial. */
-  private static Answer translated(Answer answer) {
+  private static NodeResponse translated(NodeResponse answer) {
     return answer.body().contains("etcdserver: user name is empty")
-        ? new Answer(401, answer.body(), answer.headers())
+        ? new NodeResponse(401, answer.body(), answer.headers())
         : answer;
   }
 
@@ -91,7 +91,7 @@ final class AccessSwitchIT {
       awaitEnd(events);
       String token = "";
       for (ClusterNode node : cluster.nodes()) {
-        Answer login =
+        NodeResponse login =
             done(etcd(node, "auth/authenticate", "{\"name\":\"root\",\"password\":\"r\"}"));
         token = login.json().text("token");
         for (ClusterNode other : cluster.nodes()) {

@@ -58,7 +58,7 @@ final class CatchUpIT {
               for (int i = next.getAndIncrement(); i < to; i = next.getAndIncrement()) {
                 try {
                   String key = "k" + i % KEYS;
-                  Answer answer =
+                  NodeResponse answer =
                       i % 10 == 9 ? client.delete("k" + i * 41 % KEYS) : client.put(key, VALUE + i);
                   if (answer.status() / 100 != 2) {
                     wrong.add(answer.toString());
@@ -91,7 +91,7 @@ final class CatchUpIT {
     assertTrue(
         late.log().contains("fetched a snapshot"), "no snapshot was fetched:\n" + late.logTail());
     assertCounted();
-    Answer ttl = late.client().get("/keys/timed/ttl");
+    NodeResponse ttl = late.client().get("/keys/timed/ttl");
     assertTrue(ttl.json().number("ttl_seconds") > 3_000, ttl::toString);
     assertServes();
   }

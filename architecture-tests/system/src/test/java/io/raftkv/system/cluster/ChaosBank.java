@@ -108,7 +108,7 @@ final class ChaosBank {
                 .flag("succeeded"));
   }
 
-  private Answer served(Answer answer) throws IOException {
+  private NodeResponse served(NodeResponse answer) throws IOException {
     if (answer.status() == 200) {
       return answer;
     }

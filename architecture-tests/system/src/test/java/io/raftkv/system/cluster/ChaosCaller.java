@@ -27,7 +27,7 @@ final class ChaosCaller {
   }
 
   /** An answer, with a time before the request was sent and a time after the answer arrived. */
-  record Timed(long invokedNanos, long returnedNanos, Answer answer) {
+  record Timed(long invokedNanos, long returnedNanos, NodeResponse answer) {
     /** Returns whether the answer has this error code. */
     boolean is(String code) {
       return answer.code().equals(code);
@@ -54,7 +54,7 @@ final class ChaosCaller {
   @Nullable Timed call(String method, String target, String body, Integer... expected) {
     ClusterNode node = nodes.get(random.nextInt(nodes.size()));
     long invoked = clock.nanos();
-    Answer answer;
+    NodeResponse answer;
     try {
       answer = node.client().within(DEADLINE).call(method, target, body);
     } catch (IOException e) {

@@ -192,7 +192,7 @@ final class ChaosClient {
               try {
                 String[] headers =
                     id.isEmpty() ? new String[0] : new String[] {"Idempotency-Key", id};
-                Answer answer = client(node).call("DELETE", target, "", headers);
+                NodeResponse answer = client(node).call("DELETE", target, "", headers);
                 done.set(PrefixDeletion.of(answer, all));
                 return PrefixDeletion.ending(answer, done.get());
               } catch (IOException e) {

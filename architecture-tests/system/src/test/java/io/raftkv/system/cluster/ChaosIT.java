@@ -30,7 +30,7 @@ final class ChaosIT {
   @Test
   @Timeout(value = 24, unit = TimeUnit.HOURS) // the run may be long; each wait in it has a deadline
   void answersAreLinearizable() throws IOException {
-    String obstacle = Namespaces.obstacle();
+    String obstacle = NetworkNamespaces.obstacle();
     boolean cuts = obstacle.isEmpty();
     System.out.println(
         "chaos of "
@@ -39,7 +39,7 @@ final class ChaosIT {
             + seed
             + " "
             + (cuts ? "and partitions" : "without partitions: " + obstacle));
-    NodeNetwork network = cuts ? Namespaces.open() : new Loopback();
+    NodeNetwork network = cuts ? NetworkNamespaces.open() : new Loopback();
     Set<Fault> faults =
         Fault.named(
             System.getProperty("raftkv.chaos.faults", ""),

@@ -2,11 +2,11 @@ package io.raftkv.system.cluster;
 
 import io.raftkv.history.Call;
 import io.raftkv.history.HistoryRecorder;
+import io.raftkv.history.LeaderTenure;
+import io.raftkv.history.LeaderTenure.Served;
 import io.raftkv.history.LeaseHistory;
 import io.raftkv.history.LockHistory.Guarded;
 import io.raftkv.history.Operation;
-import io.raftkv.history.Reign;
-import io.raftkv.history.Reign.Served;
 import io.raftkv.history.Reply;
 import io.raftkv.system.cluster.ChaosLocker.ChaosLock;
 import io.raftkv.system.cluster.WatchedChanges.Told;
@@ -94,7 +94,7 @@ final class ChaosLeases {
 
   private boolean areAllGone() throws IOException {
     for (ClusterNode node : nodes) {
-      Answer leases = node.client().get("/leases");
+      NodeResponse leases = node.client().get("/leases");
       if (leases.status() != 200 || !leases.json().objects("leases").isEmpty()) {
         return false;
       }
@@ -105,7 +105,7 @@ final class ChaosLeases {
   /** Returns the contradictions between the answers. All clients must have ended. */
   List<String> faults(List<Operation<Call, Reply>> history, WatchedChanges watched) {
     NavigableMap<Long, List<Told>> changes = watched.copy();
-    List<Reign> reigns = reigns(history, changes);
+    List<LeaderTenure> reigns = reigns(history, changes);
     List<LeaseHistory> leases =
         leaseholders.stream().flatMap(holder -> holder.histories().stream()).toList();
     List<String> faults = new ArrayList<>();
@@ -134,7 +134,7 @@ final class ChaosLeases {
   }
 
   /** Returns the times for which acknowledged writes prove that one leader served clients. */
-  private static List<Reign> reigns(
+  private static List<LeaderTenure> reigns(
       List<Operation<Call, Reply>> history, NavigableMap<Long, List<Told>> changes) {
     List<Served> served = new ArrayList<>();
     for (Operation<Call, Reply> operation : history) {
@@ -144,7 +144,7 @@ final class ChaosLeases {
         served.add(new Served(operation.returnedNanos(), changes.get(revision).getFirst().term()));
       }
     }
-    return Reign.of(served, SILENCE);
+    return LeaderTenure.of(served, SILENCE);
   }
 
   /** Returns what the clients did, once they were judged. */

@@ -27,7 +27,7 @@ final class ChaosTally {
       }
       case Ending.Refused(String code) -> add("refused " + code);
       case Ending.Unknown(String why) -> add("unknown " + why);
-      case Ending.Unexpected(Answer answer) -> breach(node + " answered " + answer);
+      case Ending.Unexpected(NodeResponse answer) -> breach(node + " answered " + answer);
     }
   }
 

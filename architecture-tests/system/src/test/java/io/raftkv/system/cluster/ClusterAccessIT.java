@@ -90,7 +90,7 @@ final class ClusterAccessIT {
     }
   }
 
-  private static Answer expect(int status, Answer answer) {
+  private static NodeResponse expect(int status, NodeResponse answer) {
     assertEquals(status, answer.status(), answer::toString);
     return answer;
   }
@@ -119,7 +119,7 @@ final class ClusterAccessIT {
   }
 
   private static String login(ClusterNode node, String name) throws IOException {
-    Answer answer =
+    NodeResponse answer =
         expect(200, node.client().with().post("/auth/login", "{" + credentials(name) + "}"));
     String token = answer.json().text("token");
     secrets.add(token);
@@ -127,7 +127,7 @@ final class ClusterAccessIT {
   }
 
   private static String addKey(ClusterNode node, String token) throws IOException {
-    Answer answer =
+    NodeResponse answer =
         expect(
             201,
             as(node, token).post("/auth/api-keys", "{\"role\":\"write\",\"scopes\":[\"k/\"]}"));
@@ -239,7 +239,7 @@ final class ClusterAccessIT {
     assertEquals("x", leader.client().read("k%2Fcarl").body());
   }
 
-  private static Answer role(ClusterNode node, String id, String role) throws IOException {
+  private static NodeResponse role(ClusterNode node, String id, String role) throws IOException {
     return node.client().call("PUT", "/auth/users/" + id + "/role", "{\"role\":\"" + role + "\"}");
   }
 
@@ -294,7 +294,7 @@ final class ClusterAccessIT {
     }
   }
 
-  private static Answer answerToLogin(ClusterNode node, String name, String password)
+  private static NodeResponse answerToLogin(ClusterNode node, String name, String password)
       throws IOException {
     return node.client()
         .with()

@@ -34,7 +34,7 @@ final class ClusterBasicsIT {
     return cluster.nodes().get(number % 3);
   }
 
-  private static Answer expect(int status, Answer answer) {
+  private static NodeResponse expect(int status, NodeResponse answer) {
     assertEquals(status, answer.status(), answer::toString);
     return answer;
   }
@@ -44,7 +44,7 @@ final class ClusterBasicsIT {
     for (int i = 0; i < 60; i++) {
       long revision = expect(201, node(i).client().put("at-once", "v" + i)).revision();
       for (int other = 1; other < 3; other++) {
-        Answer read = expect(200, node(i + other).client().read("at-once"));
+        NodeResponse read = expect(200, node(i + other).client().read("at-once"));
         assertEquals("v" + i, read.body());
         assertEquals(revision, read.revision());
         assertEquals(i + 1, read.version());
@@ -109,7 +109,7 @@ final class ClusterBasicsIT {
       String key = "route-" + i;
       String other = key + "-other";
       expect(201, here.put(key, "1"));
-      Answer cas =
+      NodeResponse cas =
           expect(
               200,
               there.post("/keys/" + key + "/cas", "{\"expected_version\":1,\"new_value\":\"2\"}"));
@@ -154,9 +154,9 @@ final class ClusterBasicsIT {
       String id = "retrying/" + (i + 1);
       String key = "retried-" + i;
       String[] once = {"Idempotency-Key", id, "If-None-Match", "*"};
-      Answer first = expect(201, node(i).client().put(key, "v", once));
+      NodeResponse first = expect(201, node(i).client().put(key, "v", once));
       for (int other = 0; other < 3; other++) {
-        Answer again = expect(201, node(other).client().put(key, "v", once));
+        NodeResponse again = expect(201, node(other).client().put(key, "v", once));
         assertEquals(first.revision(), again.revision());
         assertEquals(first.version(), again.version());
       }
@@ -171,7 +171,7 @@ final class ClusterBasicsIT {
     expect(201, node(0).client().put("named", "x"));
     int leaders = 0;
     for (ClusterNode node : cluster.nodes()) {
-      Answer read = expect(200, node.client().read("named"));
+      NodeResponse read = expect(200, node.client().read("named"));
       assertEquals(leader.place().httpAddress(), read.header("X-Raft-Leader"));
       assertEquals(node == leader ? "leader" : "follower", read.header("X-Raft-State"));
       Fields named = expect(200, node.client().get("/cluster/leader")).json();
@@ -270,7 +270,7 @@ final class ClusterBasicsIT {
     for (int i = 0; i < 12; i++) {
       assertEquals(large, expect(200, node(i + 1).client().read("large-" + i)).body());
     }
-    Answer tooLarge = expect(413, node(0).client().put("large", large + "x"));
+    NodeResponse tooLarge = expect(413, node(0).client().put("large", large + "x"));
     assertEquals("request_too_large", tooLarge.code());
     String operations =
         String.join(
@@ -288,7 +288,7 @@ final class ClusterBasicsIT {
   void transfersTheLeadershipToTheNamedNode() throws IOException {
     for (int i = 0; i < 3; i++) {
       ClusterNode target = node(i);
-      Answer answer =
+      NodeResponse answer =
           expect(
               200,
               node(i + 1)
@@ -315,7 +315,7 @@ final class ClusterBasicsIT {
 
   @Test
   void refusesUnknownNodesAsLeadersAndMembers() throws IOException {
-    Answer unknown =
+    NodeResponse unknown =
         expect(
             404,
             node(0)
@@ -338,7 +338,7 @@ final class ClusterBasicsIT {
           asked
               .client()
               .post("/cluster/join", join.formatted("n2", node(1).place().raftAddress())));
-      Answer taken =
+      NodeResponse taken =
           expect(409, asked.client().post("/cluster/join", join.formatted("n2", "127.0.0.1:9")));
       assertTrue(taken.body().contains("n2"), taken::toString);
       expect(400, asked.client().post("/cluster/join", "{\"node_id\":\"n9\"}"));

@@ -15,12 +15,12 @@ final class ClusterCreationIT {
   @RegisterExtension final Clusters clusters = new Clusters();
 
   private static void put(ClusterNode node, String key) throws IOException {
-    Answer answer = node.client().put(key, "of " + key);
+    NodeResponse answer = node.client().put(key, "of " + key);
     assertEquals(201, answer.status(), answer::toString);
   }
 
   private static void assertHas(ClusterNode node, String key) throws IOException {
-    Answer answer = node.client().read(key);
+    NodeResponse answer = node.client().read(key);
     assertEquals("of " + key, answer.body(), answer::toString);
   }
 

@@ -158,8 +158,8 @@ final class ClusterProcesses implements AutoCloseable {
   }
 
   /** Returns the network with which nodes can be cut off from each other. */
-  Namespaces namespaces() {
-    if (network instanceof Namespaces namespaces) {
+  NetworkNamespaces namespaces() {
+    if (network instanceof NetworkNamespaces namespaces) {
       return namespaces;
     }
     throw new IllegalStateException("these nodes live on loopback");
@@ -194,7 +194,7 @@ final class ClusterProcesses implements AutoCloseable {
     TreeSet<String> named = new TreeSet<>();
     TreeSet<String> leading = new TreeSet<>();
     for (ClusterNode node : among) {
-      Answer answer = node.client().get("/cluster/leadership");
+      NodeResponse answer = node.client().get("/cluster/leadership");
       if (answer.status() != 200 || !answer.json().has("leader_id")) {
         return null;
       }
@@ -230,7 +230,7 @@ final class ClusterProcesses implements AutoCloseable {
    * @param mute whether everything that the node sends is lost
    * @param deaf whether everything that is sent to the node is lost
    */
-  void isolate(ClusterNode node, boolean mute, boolean deaf, Namespaces.Loss loss)
+  void isolate(ClusterNode node, boolean mute, boolean deaf, NetworkNamespaces.Loss loss)
       throws IOException {
     for (ClusterNode other : without(node)) {
       if (mute) {

@@ -1,8 +1,8 @@
 package io.raftkv.system.cluster;
 
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.Identity;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,14 +17,14 @@ import javax.net.ssl.SSLContext;
  * with the first one, and clients trust both, so that a test can replace the first by the second.
  */
 final class ClusterTls {
-  final TestAuthority first = TestAuthority.named("first");
-  final TestAuthority second = TestAuthority.named("second");
-  private final Identity user = first.issue(CertificateWish.client("user"));
+  final TestCa first = TestCa.named("first");
+  final TestCa second = TestCa.named("second");
+  private final TestIdentity user = first.issue(CertificateSpec.client("user"));
   private final Path folder;
-  private TestAuthority present = first; // signs the certificates of new nodes
+  private TestCa present = first; // signs the certificates of new nodes
 
   /** Returns the authority that signed the latest certificate. */
-  TestAuthority present() {
+  TestCa present() {
     return present;
   }
 
@@ -37,7 +37,7 @@ final class ClusterTls {
 
   /** Returns the TLS context for clients. It shows a certificate if the server asks for one. */
   SSLContext client() {
-    return TestAuthority.contextTrusting(user, first, second);
+    return TestCa.contextTrusting(user, first, second);
   }
 
   /** Returns the file with the certificate that clients show. */
@@ -72,17 +72,17 @@ final class ClusterTls {
   }
 
   /** Replaces the node's certificate and key, one file after the other, as a renewal tool does. */
-  void renew(String node, TestAuthority by) throws IOException {
+  void renew(String node, TestCa by) throws IOException {
     present = by;
-    Identity identity = by.issue(CertificateWish.node(node));
+    TestIdentity identity = by.issue(CertificateSpec.node(node));
     identity.write(file(node + "-cert.pem"), file(node + "-key.pem"));
   }
 
   /** Makes the nodes trust only these authorities. */
-  void trust(TestAuthority... authorities) throws IOException {
+  void trust(TestCa... authorities) throws IOException {
     Path aside = file("ca.pem.new");
     Files.writeString(
-        aside, Stream.of(authorities).map(TestAuthority::text).collect(Collectors.joining()));
+        aside, Stream.of(authorities).map(TestCa::text).collect(Collectors.joining()));
     Files.move(
         aside, file("ca.pem"), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }

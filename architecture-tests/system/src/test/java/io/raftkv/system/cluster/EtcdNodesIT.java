@@ -34,8 +34,8 @@ final class EtcdNodesIT {
     return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static Answer call(int node, String method, String message) throws IOException {
-    Answer answer = NODES.get(node % NODES.size()).post("/v3/" + method, message);
+  private static NodeResponse call(int node, String method, String message) throws IOException {
+    NodeResponse answer = NODES.get(node % NODES.size()).post("/v3/" + method, message);
     assertEquals(200, answer.status(), answer::toString);
     return answer;
   }

@@ -124,7 +124,7 @@ final class FailoverIT {
       node.kill();
     }
     Duration most = DEADLINE.plus(SLACK);
-    Answer put = refusedWithin(most, left, "PUT", "/keys/refused-0");
+    NodeResponse put = refusedWithin(most, left, "PUT", "/keys/refused-0");
     refusedWithin(most, left, "GET", "/keys/before");
     refusedWithin(most, left, "GET", "/keys?prefix=before");
     assertEquals("x", left.client().readStale("before").body());
@@ -157,7 +157,7 @@ final class FailoverIT {
   }
 
   /** Throws an exception with the answer if it is another one, so that a failure shows it. */
-  private static boolean checkNamesOnly(ClusterNode left, Answer ready) throws IOException {
+  private static boolean checkNamesOnly(ClusterNode left, NodeResponse ready) throws IOException {
     String others = cluster.without(left).getFirst() + " and " + cluster.without(left).getLast();
     if (ready.code().equals("no_leader")
         && ready
@@ -168,10 +168,10 @@ final class FailoverIT {
     throw new IOException("it answers " + ready);
   }
 
-  private static Answer refusedWithin(Duration most, ClusterNode node, String method, String target)
-      throws IOException {
+  private static NodeResponse refusedWithin(
+      Duration most, ClusterNode node, String method, String target) throws IOException {
     long begun = System.nanoTime();
-    Answer answer = node.client().call(method, target, "");
+    NodeResponse answer = node.client().call(method, target, "");
     Duration took = Duration.ofNanos(System.nanoTime() - begun);
     assertEquals(503, answer.status(), answer::toString);
     assertTrue(took.compareTo(most) < 0, method + " took " + took);

@@ -60,7 +60,7 @@ final class FreshnessProbe implements AutoCloseable {
     NodeClient client = node.client().within(WRITE_PATIENCE);
     while (goOn.get()) {
       try {
-        Answer answer = client.put(key, "by " + node);
+        NodeResponse answer = client.put(key, "by " + node);
         if (answer.status() == 201) {
           acknowledged.accumulateAndGet(answer.revision(), Math::max);
           writes.incrementAndGet();
@@ -79,7 +79,7 @@ final class FreshnessProbe implements AutoCloseable {
       long least = acknowledged.get();
       long begun = System.nanoTime();
       try {
-        Answer answer = client.read(key);
+        NodeResponse answer = client.read(key);
         counts.slowestNanos.accumulateAndGet(System.nanoTime() - begun, Math::max);
         switch (answer.status()) {
           case 200 -> {
@@ -98,7 +98,7 @@ final class FreshnessProbe implements AutoCloseable {
     }
   }
 
-  private void check(ClusterNode node, long least, long shown, Answer answer) {
+  private void check(ClusterNode node, long least, long shown, NodeResponse answer) {
     if (shown < least) {
       wrong.add(
           "%s shows revision %d after %d had been acknowledged: %s %s"

@@ -30,7 +30,7 @@ final class FullDiskIT {
       cluster.awaitReady(cluster.nodes());
       assertEquals(201, full.client().put("before", "1").status());
       ClusterNode other = cluster.node("n1");
-      Answer transferred =
+      NodeResponse transferred =
           other.client().post("/cluster/leadership/transfer", "{\"target_node_id\":\"n3\"}");
       assertEquals(200, transferred.status(), transferred.toString());
 

@@ -58,7 +58,7 @@ final class HttpContractClient implements ContractClient {
         }
         case Ending.Refused(String code) -> refusal = code;
         case Ending.Unknown(String why) -> throw new IOException(why);
-        case Ending.Unexpected(Answer answer) -> {
+        case Ending.Unexpected(NodeResponse answer) -> {
           if (LOST.contains(answer.status())) {
             throw new IOException("the proxy has lost the answer: " + answer.status());
           }

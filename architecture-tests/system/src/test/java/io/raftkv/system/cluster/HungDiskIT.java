@@ -43,7 +43,7 @@ final class HungDiskIT {
       cluster.awaitReady(cluster.nodes());
       List<ClusterNode> others = cluster.without(hung);
       String to = "{\"target_node_id\":\"n3\"}";
-      Answer led = others.getFirst().client().post("/cluster/leadership/transfer", to);
+      NodeResponse led = others.getFirst().client().post("/cluster/leadership/transfer", to);
       assertEquals(200, led.status(), led::toString);
       try (SteadyWriter writer = new SteadyWriter("hung-", others)) {
         writer.awaitAcknowledged(20);

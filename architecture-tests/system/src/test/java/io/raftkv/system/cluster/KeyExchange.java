@@ -51,7 +51,7 @@ final class KeyExchange {
     record Unknown(String why) implements Ending {}
 
     /** The contract does not allow the answer. It is unknown whether the call was done. */
-    record Unexpected(Answer answer) implements Ending {}
+    record Unexpected(NodeResponse answer) implements Ending {}
   }
 
   /**
@@ -75,7 +75,7 @@ final class KeyExchange {
   }
 
   /** Returns the outcome that an answer with status 503 states. */
-  static Ending unavailable(Answer answer) {
+  static Ending unavailable(NodeResponse answer) {
     return answer.code().equals(UNKNOWN)
         ? new Ending.Unknown(UNKNOWN)
         : isRefusal(answer.code())
@@ -83,8 +83,8 @@ final class KeyExchange {
             : new Ending.Unexpected(answer);
   }
 
-  private static Answer answer(NodeClient client, String key, Call call, String idempotencyKey)
-      throws IOException {
+  private static NodeResponse answer(
+      NodeClient client, String key, Call call, String idempotencyKey) throws IOException {
     String target = "/keys/" + key;
     return switch (call) {
       case Call.Read _ -> client.get(target);
@@ -97,7 +97,7 @@ final class KeyExchange {
     };
   }
 
-  private static Answer compareAndSet(
+  private static NodeResponse compareAndSet(
       NodeClient client, String target, String value, long version, String idempotencyKey)
       throws IOException {
     return client.call(
@@ -129,7 +129,7 @@ final class KeyExchange {
   }
 
   /** Returns the outcome that the answer states for the call. */
-  static Ending ending(Call call, Answer answer) {
+  static Ending ending(Call call, NodeResponse answer) {
     if (answer.status() == 503) {
       return unavailable(answer);
     }
@@ -143,7 +143,7 @@ final class KeyExchange {
     return reply == null ? new Ending.Unexpected(answer) : new Ending.Answered(reply);
   }
 
-  private static @Nullable Reply read(Answer answer) {
+  private static @Nullable Reply read(NodeResponse answer) {
     return switch (answer.status()) {
       case 200 ->
           new Reply.Found(
@@ -154,7 +154,7 @@ final class KeyExchange {
     };
   }
 
-  private static @Nullable Reply put(Answer answer) {
+  private static @Nullable Reply put(NodeResponse answer) {
     return switch (answer.status()) {
       case 201 -> new Reply.Written(answer.version(), answer.revision());
       case 412 -> failed(answer);
@@ -162,7 +162,7 @@ final class KeyExchange {
     };
   }
 
-  private static @Nullable Reply deleted(Answer answer) {
+  private static @Nullable Reply deleted(NodeResponse answer) {
     return switch (answer.status()) {
       case 204 -> new Reply.Deleted(null, Reply.NOT_STATED);
       case 412 -> failed(answer);
@@ -170,7 +170,7 @@ final class KeyExchange {
     };
   }
 
-  private static @Nullable Reply compared(Answer answer) {
+  private static @Nullable Reply compared(NodeResponse answer) {
     try {
       return switch (answer.status()) {
         case 200 -> new Reply.Written(answer.json().number("version"), Reply.NOT_STATED);
@@ -191,8 +191,8 @@ final class KeyExchange {
   /**
    * Returns the reply to a failed condition. An answer without a tag means that the key is absent.
    */
-  private static Reply failed(Answer answer) {
-    return answer.revision() == Answer.NOT_STATED
+  private static Reply failed(NodeResponse answer) {
+    return answer.revision() == NodeResponse.NOT_STATED
         ? new Reply.Failed(0, 0)
         : new Reply.Failed(Reply.NOT_STATED, answer.revision());
   }

@@ -23,19 +23,19 @@ final class KeyExchangeTest {
   private static final String MISMATCH =
       "{\"success\":false,\"current_version\":%d,\"code\":\"version_mismatch\"}";
 
-  private static Answer answer(int status, String body, String... headers) {
+  private static NodeResponse answer(int status, String body, String... headers) {
     Map<String, String> map = new HashMap<>();
     for (int i = 0; i < headers.length; i += 2) {
       map.put(headers[i], headers[i + 1]);
     }
-    return new Answer(status, body, map);
+    return new NodeResponse(status, body, map);
   }
 
-  private static Answer error(int status, String code) {
+  private static NodeResponse error(int status, String code) {
     return answer(status, "{\"error\":\"text\",\"code\":\"" + code + "\"}\n");
   }
 
-  private static void assertReply(Reply expected, Call call, Answer answer) {
+  private static void assertReply(Reply expected, Call call, NodeResponse answer) {
     assertEquals(new Ending.Answered(expected), KeyExchange.ending(call, answer));
   }
 
@@ -95,7 +95,7 @@ final class KeyExchangeTest {
 
   @Test
   void answersOutsideTheContractAreUnexpected() {
-    for (Answer strange :
+    for (NodeResponse strange :
         List.of(
             error(503, "something_else"),
             error(500, "internal"),

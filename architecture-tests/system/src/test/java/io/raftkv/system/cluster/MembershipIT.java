@@ -38,12 +38,12 @@ final class MembershipIT {
   }
 
   private static void put(ClusterNode node, String key) throws IOException {
-    Answer answer = node.client().put(key, "of " + key);
+    NodeResponse answer = node.client().put(key, "of " + key);
     assertEquals(201, answer.status(), answer::toString);
   }
 
   private static void assertHas(ClusterNode node, String key) throws IOException {
-    Answer answer = node.client().read(key);
+    NodeResponse answer = node.client().read(key);
     assertEquals("of " + key, answer.body(), answer::toString);
   }
 
@@ -51,11 +51,11 @@ final class MembershipIT {
     return node.client().get("/cluster/nodes").json().number("count");
   }
 
-  private static Answer remove(ClusterNode through, ClusterNode removed) throws IOException {
+  private static NodeResponse remove(ClusterNode through, ClusterNode removed) throws IOException {
     return through.client().post("/cluster/remove", "{\"node_id\":\"" + removed.name() + "\"}");
   }
 
-  private static void expect(int status, Answer answer) {
+  private static void expect(int status, NodeResponse answer) {
     assertEquals(status, answer.status(), answer::toString);
   }
 
@@ -169,7 +169,7 @@ final class MembershipIT {
     ClusterNode dead = cluster.without(leader).getFirst();
     ClusterNode alive = cluster.without(leader, dead).getFirst();
     dead.kill();
-    Answer refused = remove(leader, alive);
+    NodeResponse refused = remove(leader, alive);
     expect(409, refused);
     assertTrue(refused.body().contains("quorum"), refused::toString);
     expect(409, remove(alive, leader));

@@ -42,11 +42,12 @@ final class MonitoringIT {
   private static final String VALUE = "v".repeat(50_000);
 
   /**
-   * The series that change only after a fault; CatchUpIT and ConnectionWatchTest test two of them.
+   * The series that change only after a fault; CatchUpIT and ConnectionMonitorTest test two of
+   * them.
    */
   private static final Set<String> UNCHANGED =
       Set.of(
-          // These need responses that are not read; AnswerBudgetTest and LargeAnswersTest have
+          // These need responses that are not read; ResponseBudgetTest and LargeAnswersTest have
           // some.
           "raftkv_response_memory_bytes",
           "raftkv_responses_refused_total",
@@ -106,12 +107,13 @@ final class MonitoringIT {
 
   private static Exposition scrape(ClusterNode node) throws IOException {
     // Prometheus has no setting for a header with an API key.
-    Answer answer = node.client().with("Authorization", "Bearer " + ADMIN_KEY).get("/metrics");
+    NodeResponse answer =
+        node.client().with("Authorization", "Bearer " + ADMIN_KEY).get("/metrics");
     assertEquals(200, answer.status(), answer::toString);
     return Exposition.of(answer.body());
   }
 
-  private static void expect(int status, Answer answer) {
+  private static void expect(int status, NodeResponse answer) {
     assertEquals(status, answer.status(), answer::toString);
   }
 
@@ -140,7 +142,8 @@ final class MonitoringIT {
 
   /** Creates a lease if it does not exist, and renews it. */
   private static void lease(NodeClient client, String id, String ttl) throws IOException {
-    Answer created = client.post("/leases", "{\"ttl\":\"" + ttl + "\",\"id\":\"" + id + "\"}");
+    NodeResponse created =
+        client.post("/leases", "{\"ttl\":\"" + ttl + "\",\"id\":\"" + id + "\"}");
     assertTrue(Set.of(201, 409).contains(created.status()), created::toString);
     expect(200, client.post("/leases/" + id + "/renew", ""));
   }

@@ -84,7 +84,7 @@ final class MovingKeys {
             case RETURN -> begun.getOrDefault(change, 0) < splits / 2;
           };
       try {
-        Answer answer = isDue ? ask(any(nodes).client().within(ASKING), change) : null;
+        NodeResponse answer = isDue ? ask(any(nodes).client().within(ASKING), change) : null;
         if (answer != null && answer.status() == 202) {
           begun.merge(change, 1, Integer::sum);
           Await.pass(Duration.ofMillis(random.nextInt(100, 1_000)));
@@ -110,7 +110,8 @@ final class MovingKeys {
       }
     }
     if (!moving.isEmpty()) {
-      Answer answer = node.post(ShardAdmin.SHARDS + "/" + any(moving).number("id") + "/cancel", "");
+      NodeResponse answer =
+          node.post(ShardAdmin.SHARDS + "/" + any(moving).number("id") + "/cancel", "");
       String accepted = answer.json().has("pending") ? "pending" : "done";
       cancels.merge(
           answer.status() == 202 ? accepted : answer.json().text("code"), 1, Integer::sum);
@@ -121,7 +122,7 @@ final class MovingKeys {
     return all.get(random.nextInt(all.size()));
   }
 
-  private Answer ask(NodeClient node, Change change) throws IOException {
+  private NodeResponse ask(NodeClient node, Change change) throws IOException {
     if (change == Change.SPLIT) {
       int from = random.nextInt(BORDERS.size() - 1);
       return node.post(ShardAdmin.SHARDS, range(from, random.nextInt(from + 1, BORDERS.size())));

@@ -1,6 +1,6 @@
 package io.raftkv.system.cluster;
 
-import io.raftkv.system.cluster.Namespaces.Loss;
+import io.raftkv.system.cluster.NetworkNamespaces.Loss;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -227,7 +227,7 @@ final class Nemesis {
     String answered = "";
     for (int attempt = 0; attempt < REMOVALS_MAX; attempt++) {
       try {
-        Answer answer =
+        NodeResponse answer =
             member
                 .client()
                 .within(ASKING)

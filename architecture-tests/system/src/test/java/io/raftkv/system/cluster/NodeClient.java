@@ -79,7 +79,8 @@ final class NodeClient {
    *
    * @throws IOException if no answer came; {@link #neverSent} says whether the request was sent
    */
-  Answer call(String method, String target, String body, String... headers) throws IOException {
+  NodeResponse call(String method, String target, String body, String... headers)
+      throws IOException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(node.resolve(target))
             .method(
@@ -98,7 +99,7 @@ final class NodeClient {
       HttpResponse<String> response = sent.get(deadline.toNanos(), TimeUnit.NANOSECONDS);
       Map<String, String> answered = new HashMap<>();
       response.headers().map().forEach((name, values) -> answered.put(name, values.getFirst()));
-      return new Answer(response.statusCode(), response.body(), answered);
+      return new NodeResponse(response.statusCode(), response.body(), answered);
     } catch (TimeoutException late) {
       sent.cancel(true);
       throw new HttpTimeoutException("no answer to " + method + " " + target + " in " + deadline);
@@ -139,28 +140,28 @@ final class NodeClient {
     return status;
   }
 
-  Answer get(String target) throws IOException {
+  NodeResponse get(String target) throws IOException {
     return call("GET", target, "");
   }
 
-  Answer post(String target, String body) throws IOException {
+  NodeResponse post(String target, String body) throws IOException {
     return call("POST", target, body);
   }
 
-  Answer put(String key, String value, String... headers) throws IOException {
+  NodeResponse put(String key, String value, String... headers) throws IOException {
     return call("PUT", "/keys/" + key, value, headers);
   }
 
   /** Sends a linearizable read. */
-  Answer read(String key) throws IOException {
+  NodeResponse read(String key) throws IOException {
     return get("/keys/" + key);
   }
 
-  Answer readStale(String key) throws IOException {
+  NodeResponse readStale(String key) throws IOException {
     return get("/keys/" + key + "?consistency=stale");
   }
 
-  Answer delete(String key, String... headers) throws IOException {
+  NodeResponse delete(String key, String... headers) throws IOException {
     return call("DELETE", "/keys/" + key, "", headers);
   }
 }

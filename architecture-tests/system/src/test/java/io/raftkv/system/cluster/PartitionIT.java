@@ -3,7 +3,7 @@ package io.raftkv.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.system.cluster.Namespaces.Loss;
+import io.raftkv.system.cluster.NetworkNamespaces.Loss;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +31,7 @@ final class PartitionIT {
   static void form() throws IOException {
     cluster =
         CLUSTERS.open(
-            Namespaces.open(),
+            NetworkNamespaces.open(),
             "--raft.election-timeout=1s",
             "--performance.write-timeout=" + DEADLINE.toSeconds() + "s");
     cluster.form(3);

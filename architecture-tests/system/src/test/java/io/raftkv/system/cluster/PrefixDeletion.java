@@ -29,7 +29,7 @@ record PrefixDeletion(List<Reply> deleted, List<Reply> previous) {
    *
    * @param keys all keys that may exist with the prefix
    */
-  static @Nullable PrefixDeletion of(Answer answer, List<String> keys) {
+  static @Nullable PrefixDeletion of(NodeResponse answer, List<String> keys) {
     try {
       if (answer.status() != 200) {
         return null;
@@ -58,7 +58,7 @@ record PrefixDeletion(List<Reply> deleted, List<Reply> previous) {
   }
 
   /** Returns the outcome that the answer states, if it tells of this deletion. */
-  static Ending ending(Answer answer, @Nullable PrefixDeletion deletion) {
+  static Ending ending(NodeResponse answer, @Nullable PrefixDeletion deletion) {
     return deletion != null
         ? new Ending.Answered(deletion.deleted().getFirst())
         : answer.status() == 503 ? KeyExchange.unavailable(answer) : new Ending.Unexpected(answer);

@@ -14,8 +14,8 @@ final class PrefixDeletionTest {
   private static final String ENTRY =
       "{\"key\":\"a-1\",\"value_base64\":\"eA==\",\"version\":2,\"mod_revision\":5}";
 
-  private static Answer answer(String fields) {
-    return new Answer(200, "{" + fields + "}", Map.of());
+  private static NodeResponse answer(String fields) {
+    return new NodeResponse(200, "{" + fields + "}", Map.of());
   }
 
   private static List<Reply> deleted(String fields) {
@@ -51,6 +51,6 @@ final class PrefixDeletionTest {
     assertNull(PrefixDeletion.of(answer("\"deleted\":3,\"revision\":7"), KEYS));
     String none = "\"deleted\":1,\"revision\":7,\"previous\":[],\"has_all_previous\":true";
     assertNull(PrefixDeletion.of(answer(none), KEYS));
-    assertNull(PrefixDeletion.of(new Answer(503, "{}", Map.of()), KEYS));
+    assertNull(PrefixDeletion.of(new NodeResponse(503, "{}", Map.of()), KEYS));
   }
 }

@@ -67,7 +67,7 @@ record ShardAdmin(ClusterNode node) {
             CHANGE,
             method + " " + SHARDS + path + " " + body,
             () -> {
-              Answer answer = node.client().call(method, SHARDS + path, body);
+              NodeResponse answer = node.client().call(method, SHARDS + path, body);
               if (answer.status() >= 300) {
                 throw new IOException(answer.toString());
               }

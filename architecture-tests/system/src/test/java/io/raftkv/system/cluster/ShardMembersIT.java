@@ -177,7 +177,7 @@ final class ShardMembersIT {
         probe.call("a batch over both at " + node, () -> client.post("/batch", batch));
       }
       probe.awaitServed();
-      Answer revoked = root.call("DELETE", "/auth/api-keys/" + key.text("id"), "");
+      NodeResponse revoked = root.call("DELETE", "/auth/api-keys/" + key.text("id"), "");
       assertTrue(revoked.status() < 300, revoked::toString);
       probe.revoked();
       probe.verifyNoneServedSince();

@@ -27,7 +27,7 @@ final class ShardsIT {
   /** The longest time that a write may wait for keys that move, on a busy machine. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private static final boolean CUTS = Namespaces.obstacle().isEmpty();
+  private static final boolean CUTS = NetworkNamespaces.obstacle().isEmpty();
 
   @RegisterExtension static final Clusters CLUSTERS = new Clusters();
   private static ClusterProcesses cluster;
@@ -36,7 +36,7 @@ final class ShardsIT {
   static void form() throws IOException {
     cluster =
         CLUSTERS.open(
-            CUTS ? Namespaces.open() : new Loopback(),
+            CUTS ? NetworkNamespaces.open() : new Loopback(),
             "--raft.election-timeout=1s",
             "--performance.write-timeout=2s",
             "--storage.snapshot-every=500",

@@ -63,7 +63,7 @@ final class SteadyWriter implements AutoCloseable {
         case Ending.Answered _ -> acknowledged.add(write);
         case Ending.Refused _ -> refused.add(write);
         case Ending.Unknown(String why) -> unknown.add(node + ": " + why);
-        case Ending.Unexpected(Answer answer) -> strange.add(node + " answered " + answer);
+        case Ending.Unexpected(NodeResponse answer) -> strange.add(node + " answered " + answer);
       }
       Await.pass(THINKING);
     }
@@ -171,7 +171,7 @@ final class SteadyWriter implements AutoCloseable {
 
   /** Returns a page of the list, or null while the node cannot answer. */
   private static @Nullable Fields listed(ClusterNode node, String page) throws IOException {
-    Answer answer = node.client().get(page);
+    NodeResponse answer = node.client().get(page);
     return switch (answer.status()) {
       case 200 -> answer.json();
       case 503 -> null;

@@ -40,7 +40,7 @@ final class TenantIT {
         ShardAdmin.CHANGE,
         path,
         () -> {
-          Answer answer = client.post(path, body);
+          NodeResponse answer = client.post(path, body);
           if (answer.status() >= 300) {
             throw new IOException(answer.toString());
           }

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.client.RaftKvClient;
 import io.raftkv.client.TlsOptions;
 import io.raftkv.system.process.Programs;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.Identity;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -153,14 +153,14 @@ final class TlsClusterIT {
   @Test
   void acceptsOnlyCertificatesOfNodesAsPeers() throws IOException {
     ClusterNode node = cluster.nodes().getFirst();
-    TestAuthority present = tls.present();
-    TestAuthority stranger = TestAuthority.named("stranger");
-    peer(node, present.issue(CertificateWish.node("n9")));
-    for (Identity identity :
+    TestCa present = tls.present();
+    TestCa stranger = TestCa.named("stranger");
+    peer(node, present.issue(CertificateSpec.node("n9")));
+    for (TestIdentity identity :
         List.of(
-            present.issue(CertificateWish.client("admin")),
-            present.issue(CertificateWish.server()),
-            stranger.issue(CertificateWish.node("n1")))) {
+            present.issue(CertificateSpec.client("admin")),
+            present.issue(CertificateSpec.server()),
+            stranger.issue(CertificateSpec.node("n1")))) {
       assertThrows(IOException.class, () -> peer(node, identity), identity::toString);
     }
     assertThrows(IOException.class, () -> peer(node, null));
@@ -183,8 +183,8 @@ final class TlsClusterIT {
   }
 
   /** Connects to the port for peers, and returns the authority of the node's certificate. */
-  private static Principal peer(ClusterNode node, @Nullable Identity as) throws IOException {
-    SSLContext context = TestAuthority.contextTrusting(as, tls.first, tls.second);
+  private static Principal peer(ClusterNode node, @Nullable TestIdentity as) throws IOException {
+    SSLContext context = TestCa.contextTrusting(as, tls.first, tls.second);
     try (SSLSocket socket =
         (SSLSocket)
             context.getSocketFactory().createSocket(node.place().host(), node.place().raftPort())) {
@@ -221,8 +221,8 @@ final class TlsClusterIT {
       writer.awaitAcknowledged(30);
       writer.verifyNoneFailed();
       ClusterNode any = nodes.getFirst();
-      assertEquals("CN=second", peer(any, tls.second.issue(CertificateWish.node("x"))).getName());
-      assertThrows(IOException.class, () -> peer(any, tls.first.issue(CertificateWish.node("x"))));
+      assertEquals("CN=second", peer(any, tls.second.issue(CertificateSpec.node("x"))).getName());
+      assertThrows(IOException.class, () -> peer(any, tls.first.issue(CertificateSpec.node("x"))));
       // Checks new connections of both kinds: between nodes, and from clients.
       ClusterNode follower = cluster.without(cluster.awaitLeader()).getFirst();
       follower.kill();

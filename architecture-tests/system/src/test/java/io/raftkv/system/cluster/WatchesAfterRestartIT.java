@@ -41,7 +41,7 @@ final class WatchesAfterRestartIT {
   }
 
   private static void snapshot(ClusterNode node) throws IOException {
-    Answer answer = node.client().post("/admin/snapshot", "");
+    NodeResponse answer = node.client().post("/admin/snapshot", "");
     assertEquals(200, answer.status(), answer::toString);
   }
 
@@ -49,7 +49,7 @@ final class WatchesAfterRestartIT {
   private static long write(ClusterProcesses cluster, int count) throws IOException {
     long last = 0;
     for (int i = 0; i < count; i++) {
-      Answer answer = cluster.nodes().getLast().client().put("k" + i % 7, "v" + i);
+      NodeResponse answer = cluster.nodes().getLast().client().put("k" + i % 7, "v" + i);
       assertEquals(2, answer.status() / 100, answer::toString);
       last = answer.revision();
     }

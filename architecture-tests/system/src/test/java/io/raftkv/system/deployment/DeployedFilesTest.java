@@ -8,9 +8,9 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.system.monitoring.Tree;
 import io.raftkv.system.process.Programs;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.Identity;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -109,7 +109,7 @@ final class DeployedFilesTest {
   void haproxyAcceptsItsConfiguration(String name, @TempDir Path folder) throws Exception {
     Programs.require("haproxy", "haproxy");
     Path own = folder.resolve("check.pem");
-    Identity identity = TestAuthority.named("deployed").issue(CertificateWish.client("check"));
+    TestIdentity identity = TestCa.named("deployed").issue(CertificateSpec.client("check"));
     Files.writeString(own, identity.chainText() + identity.keyText());
     assertEquals(
         List.of("Configuration file is valid", "0"),

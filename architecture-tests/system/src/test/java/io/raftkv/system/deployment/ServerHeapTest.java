@@ -3,7 +3,7 @@ package io.raftkv.system.deployment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.domain.state.Footprint;
+import io.raftkv.domain.state.MemoryEstimate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ final class ServerHeapTest {
         arguments.stream().filter(flag -> flag.matches("-XX:\\+Use\\w+GC")).distinct().toList());
     assertEquals(
         expected.equals("-XX:+UseG1GC"),
-        arguments.contains("-XX:G1HeapRegionSize=" + (Footprint.REGION_BYTES >> 20) + "m"));
+        arguments.contains("-XX:G1HeapRegionSize=" + (MemoryEstimate.REGION_BYTES >> 20) + "m"));
   }
 
   @ParameterizedTest

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.offline.Progress;
-import io.raftkv.adapters.storage.offline.Restoration;
+import io.raftkv.adapters.storage.offline.Restorer;
 import io.raftkv.client.ByteSequence;
 import io.raftkv.client.RaftKvClient;
 import java.io.IOException;
@@ -73,9 +73,9 @@ final class ReleaseRecorder {
     expect(ReleasedData.STANDALONE, ReleasedData.summary(ReleasedData.replay(standalone)));
 
     Path restored = work.resolve("restored");
-    Restoration.Result result =
-        Restoration.of(release.backup(), restored, DataKeys.none(), Progress.NONE);
-    assertTrue(result instanceof Restoration.Result.Restored, result::toString);
+    Restorer.Result result =
+        Restorer.of(release.backup(), restored, DataKeys.none(), Progress.NONE);
+    assertTrue(result instanceof Restorer.Result.Restored, result::toString);
     expect(ReleasedData.BACKUP, ReleasedData.summary(ReleasedData.replay(restored)));
     recordRestored(restored, expected.getProperty(ReleasedData.API_KEY));
 

@@ -2,22 +2,22 @@ package io.raftkv.system.process;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.raftkv.adapters.raft.StoppedRaftNode;
+import io.raftkv.adapters.raft.OfflineRaftMember;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
-import io.raftkv.adapters.storage.offline.LostQuorum;
 import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.QuorumRecovery;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
 import io.raftkv.application.port.LogStart;
+import io.raftkv.application.port.OfflineMember;
 import io.raftkv.application.port.ReplicatedState;
-import io.raftkv.application.port.StoppedMember;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -84,7 +84,7 @@ record ReleasedData(Path folder) {
   }
 
   /** Returns a description of the state, in the form of the expected content. */
-  static String summary(View view) {
+  static String summary(AppliedState view) {
     return "revision " + view.revision() + ", " + view.keys() + " keys, " + view.hash().hex();
   }
 
@@ -121,7 +121,7 @@ record ReleasedData(Path folder) {
    * Returns the state that a standalone server would recover, including expired keys. Cuts off a
    * torn tail of the log.
    */
-  static View replay(Path data) throws IOException {
+  static AppliedState replay(Path data) throws IOException {
     StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
     WalOptions options = new WalOptions(1 << 20, true, Long.MAX_VALUE, false, 0);
     WriteAheadLog log = new WriteAheadLog(data, DataKeys.none(), options, WalObserver.NONE);
@@ -130,8 +130,8 @@ record ReleasedData(Path folder) {
     return machine.view();
   }
 
-  static StoppedMember member(Path data) {
-    return new StoppedRaftNode(
+  static OfflineMember member(Path data) {
+    return new OfflineRaftMember(
         MemberSnapshots.memberFile(data),
         data.resolve("raft"),
         new StorageBatchCodec(),
@@ -139,10 +139,10 @@ record ReleasedData(Path folder) {
   }
 
   /** Returns a node's state after all entries of its log, committed or not. Changes no file. */
-  static View replayMember(Path data) throws IOException {
+  static AppliedState replayMember(Path data) throws IOException {
     return assertInstanceOf(
-            LostQuorum.Result.Recovered.class,
-            LostQuorum.of(data, DataKeys.none(), member(data), true, Progress.NONE))
+            QuorumRecovery.Result.Recovered.class,
+            QuorumRecovery.of(data, DataKeys.none(), member(data), true, Progress.NONE))
         .report()
         .state();
   }

@@ -11,12 +11,12 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.offline.FileReport;
 import io.raftkv.adapters.storage.offline.FolderReport;
 import io.raftkv.adapters.storage.offline.MemberReport;
-import io.raftkv.adapters.storage.offline.MemberVerification;
+import io.raftkv.adapters.storage.offline.MemberVerifier;
 import io.raftkv.adapters.storage.offline.Progress;
-import io.raftkv.adapters.storage.offline.Restoration;
-import io.raftkv.adapters.storage.offline.Verification;
+import io.raftkv.adapters.storage.offline.Restorer;
+import io.raftkv.adapters.storage.offline.Verifier;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.state.View;
+import io.raftkv.domain.state.AppliedState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,8 +104,7 @@ final class ReleasedFoldersIT {
       Path data = release.unpack(ReleasedData.STANDALONE, work.resolve("replayed"));
       FolderReport report =
           assertInstanceOf(
-                  Verification.Result.Verified.class,
-                  Verification.of(data, DataKeys.none(), Progress.NONE))
+                  Verifier.Result.Verified.class, Verifier.of(data, DataKeys.none(), Progress.NONE))
               .report();
       assertTrue(report.isSound(), report::toString);
       assertEquals(2, report.snapshots().size());
@@ -113,7 +112,7 @@ final class ReleasedFoldersIT {
       FileReport.Segment last =
           assertInstanceOf(FileReport.Segment.class, report.segments().getLast());
       assertTrue(last.tornBytes() > 0, last::toString);
-      View state = ReleasedData.replay(data);
+      AppliedState state = ReleasedData.replay(data);
       assertEquals(expected.getProperty(ReleasedData.STANDALONE), ReleasedData.summary(state));
       assertNotEquals(Command.NO_STORE_ID, state.storeId());
 
@@ -134,7 +133,7 @@ final class ReleasedFoldersIT {
       Path work = folder.resolve(release.version());
       if (release.has(ReleasedData.RESTORED)) {
         Path data = release.unpack(ReleasedData.RESTORED, work.resolve(ReleasedData.RESTORED));
-        View state = ReleasedData.replay(data);
+        AppliedState state = ReleasedData.replay(data);
         assertEquals(
             release.expected().getProperty(ReleasedData.RESTORED), ReleasedData.summary(state));
         assertTrue(state.revision() > 1_000_000, state::toString);
@@ -150,13 +149,13 @@ final class ReleasedFoldersIT {
       Path data = release.unpack(ReleasedData.MEMBER, work.resolve(ReleasedData.MEMBER));
       MemberReport report =
           assertInstanceOf(
-                  MemberVerification.Result.Verified.class,
-                  MemberVerification.of(
+                  MemberVerifier.Result.Verified.class,
+                  MemberVerifier.of(
                       data, DataKeys.none(), ReleasedData.member(data), Progress.NONE))
               .report();
       assertEquals(List.of(), report.damage());
       assertNull(report.refusal());
-      View state = ReleasedData.replayMember(data);
+      AppliedState state = ReleasedData.replayMember(data);
       assertTrue(state.appliedIndex() > report.snapshotIndex(), state::toString);
       assertEquals(expected.getProperty(ReleasedData.MEMBER), ReleasedData.summary(state));
       assertNotEquals(Command.NO_STORE_ID, state.storeId());
@@ -210,8 +209,8 @@ final class ReleasedFoldersIT {
       Path work = folder.resolve(release.version());
       Path data = work.resolve("restored");
       assertInstanceOf(
-          Restoration.Result.Restored.class,
-          Restoration.of(release.backup(), data, DataKeys.none(), Progress.NONE));
+          Restorer.Result.Restored.class,
+          Restorer.of(release.backup(), data, DataKeys.none(), Progress.NONE));
       assertEquals(
           release.expected().getProperty(ReleasedData.BACKUP),
           ReleasedData.summary(ReleasedData.replay(data)));

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.system.process.KvCliProcess.Ended;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -24,15 +24,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** A standalone server with TLS, and kvcli as its client. */
 final class TlsIT {
   @TempDir Path folder;
-  private final TestAuthority authority = TestAuthority.named("authority");
+  private final TestCa authority = TestCa.named("authority");
 
   @BeforeEach
   void writeCertificates() throws IOException {
     authority
-        .issue(CertificateWish.server())
+        .issue(CertificateSpec.server())
         .write(folder.resolve("server-cert.pem"), folder.resolve("server-key.pem"));
     authority
-        .issue(CertificateWish.client("admin"))
+        .issue(CertificateSpec.client("admin"))
         .write(folder.resolve("client-cert.pem"), folder.resolve("client-key.pem"));
     Files.writeString(folder.resolve("ca.pem"), authority.text());
   }
@@ -151,7 +151,7 @@ final class TlsIT {
 
   private void writeServer() throws IOException {
     authority
-        .issue(CertificateWish.server())
+        .issue(CertificateSpec.server())
         .write(folder.resolve("server-cert.pem"), folder.resolve("server-key.pem"));
   }
 }

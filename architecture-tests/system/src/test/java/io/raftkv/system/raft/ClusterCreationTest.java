@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.application.api.Cluster.ChangeReply;
-import io.raftkv.application.api.Cluster.Newcomer;
+import io.raftkv.application.api.Cluster.JoinRequest;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.AppendReply;
 import io.raftkv.application.port.LogStart;
@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes get into their cluster, or are refused with a reason. */
-@BesideOthers
+@RunsConcurrently
 final class ClusterCreationTest {
   private static final List<String> ALL = List.of("n1", "n2", "n3");
 
@@ -133,7 +133,7 @@ final class ClusterCreationTest {
     nodes.start("n3", new StartMode.Join());
     assertEquals(
         new ChangeReply.Done("n3"),
-        nodes.get("n2").node().cluster().join(new Newcomer("n3", nodes.address("n3"))).join());
+        nodes.get("n2").node().cluster().join(new JoinRequest("n3", nodes.address("n3"))).join());
     TestNodes.await("n3 has all writes", () -> nodes.get("n3").state().view().revision() == 2);
   }
 
@@ -152,7 +152,7 @@ final class ClusterCreationTest {
       assertTrue(nodes.get("n3").node().participation().joining());
       assertEquals(
           new ChangeReply.Done("n3"),
-          nodes.get("n2").node().cluster().join(new Newcomer("n3", nodes.address("n3"))).join());
+          nodes.get("n2").node().cluster().join(new JoinRequest("n3", nodes.address("n3"))).join());
       write("n3", "after-loss-" + loss);
       long revisions = 1L + loss;
       TestNodes.await(
@@ -189,7 +189,7 @@ final class ClusterCreationTest {
     assertEquals(2, nodes.get("n1").node().cluster().members().join().size());
     assertEquals(
         new ChangeReply.Done("n3"),
-        nodes.get("n2").node().cluster().join(new Newcomer("n3", nodes.address("n3"))).join());
+        nodes.get("n2").node().cluster().join(new JoinRequest("n3", nodes.address("n3"))).join());
     TestNodes.await("n3 has all writes", () -> nodes.get("n3").state().view().revision() == 1);
     TestNodes.await("n3 is a member", () -> !nodes.get("n3").node().participation().joining());
   }
@@ -238,7 +238,7 @@ final class ClusterCreationTest {
     nodes.start("n2", new StartMode.Join());
     assertEquals(
         new ChangeReply.Done("n2"),
-        nodes.get("n1").node().cluster().join(new Newcomer("n2", nodes.address("n2"))).join());
+        nodes.get("n1").node().cluster().join(new JoinRequest("n2", nodes.address("n2"))).join());
     nodes.stop("n1");
     wipe("n1");
     nodes.start("n1", new StartMode.CreateAlone());

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Leases on three nodes. Each request goes to another node than the one before. */
-@BesideOthers
+@RunsConcurrently
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ClusterLeasesTest extends LeasesContract {
   private static final List<String> NAMES = List.of("n1", "n2", "n3");

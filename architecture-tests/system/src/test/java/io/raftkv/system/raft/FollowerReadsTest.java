@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A linearizable read at a follower does not wait for the leader's next heartbeat. */
-@BesideOthers
+@RunsConcurrently
 final class FollowerReadsTest {
   private static final int ROUNDS = 400;
 

@@ -13,8 +13,8 @@ import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.StateMachine;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -41,7 +41,7 @@ final class HistoryAfterRestartTest {
             AppendReply.Applied.class,
             nodes.get("n1").node().append(new CommandBatch(i, List.of(put))).join());
       }
-      View before = nodes.get("n1").state().view();
+      AppliedState before = nodes.get("n1").state().view();
       nodes.stop("n1");
       LogStart.Ready ready =
           assertInstanceOf(

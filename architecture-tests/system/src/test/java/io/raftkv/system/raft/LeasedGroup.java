@@ -10,11 +10,11 @@ import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.Replication;
 import io.raftkv.application.service.CommitOptions;
-import io.raftkv.application.service.LeaseClock;
+import io.raftkv.application.service.LeaseExpirer;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.bootstrap.metrics.LeaseMeters;
+import io.raftkv.domain.state.AppliedState;
 import io.raftkv.domain.state.Retention;
-import io.raftkv.domain.state.View;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -32,7 +32,7 @@ final class LeasedGroup implements AutoCloseable {
   private final Group group;
 
   /** Creates the group, which serves after {@link #start}. */
-  LeasedGroup(Function<Supplier<View>, Replication> replication) {
+  LeasedGroup(Function<Supplier<AppliedState>, Replication> replication) {
     GroupOptions options =
         new GroupOptions(
             new Retention(1_000, 1 << 20),
@@ -52,7 +52,7 @@ final class LeasedGroup implements AutoCloseable {
   void start() throws IOException {
     assertInstanceOf(LogStart.Ready.class, group.start());
     group.store().open();
-    long period = LeaseClock.PERIOD.toMillis();
+    long period = LeaseExpirer.PERIOD.toMillis();
     var _ =
         ticks.scheduleAtFixedRate(group.leaseClock()::tick, period, period, TimeUnit.MILLISECONDS);
   }

@@ -67,7 +67,7 @@ abstract class LeasesContract {
     for (String key : List.of("kept/b", "kept/a", "other")) {
       assertInstanceOf(Outcome.Written.class, put(key, lease));
     }
-    Leases.Shown shown = done(store().leases().show(lease, 2));
+    Leases.LeaseDetails shown = done(store().leases().show(lease, 2));
     assertEquals(List.of(Key.of("kept/a"), Key.of("kept/b")), shown.keys());
     assertTrue(shown.hasMoreKeys());
     assertEquals(LONG, shown.lease().timeToLive());

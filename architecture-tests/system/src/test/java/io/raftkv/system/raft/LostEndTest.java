@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose log has lost its end elects no leader that lacks acknowledged writes. */
-@BesideOthers
+@RunsConcurrently
 final class LostEndTest {
   private static final List<String> ALL = List.of("n1", "n2", "n3");
 

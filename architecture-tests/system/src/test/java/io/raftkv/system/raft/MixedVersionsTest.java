@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Cluster.ChangeReply;
-import io.raftkv.application.api.Cluster.Newcomer;
+import io.raftkv.application.api.Cluster.JoinRequest;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.AppendReply;
 import io.raftkv.application.port.BatchCodec;
@@ -19,7 +19,7 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The nodes of a cluster are upgraded one by one to a later version, and one goes back. */
-@BesideOthers
+@RunsConcurrently
 final class MixedVersionsTest {
   private static final AppendReply HELD_BACK = new AppendReply.Refused(Refusal.UPGRADING);
 
@@ -44,8 +44,8 @@ final class MixedVersionsTest {
   @BeforeEach
   void begin() throws IOException {
     nodes = new TestNodes(folder, 1_000_000).named("n1", "n2", "n3");
-    nodes.runs("n1", new CodecToCome());
-    nodes.runs("n2", new CodecToCome());
+    nodes.runs("n1", new FutureCodec());
+    nodes.runs("n2", new FutureCodec());
     for (String name : List.of("n1", "n2", "n3")) {
       assertInstanceOf(LogStart.Ready.class, nodes.start(name, nodes.together()).start());
     }
@@ -93,7 +93,7 @@ final class MixedVersionsTest {
         nodes.get("n1").node().cluster().members().join().stream()
             .map(Cluster.Member::version)
             .toList());
-    restart("n3", new CodecToCome());
+    restart("n3", new FutureCodec());
     TestNodes.await(
         "all nodes know the new command", () -> writeNew("n2") instanceof AppendReply.Applied);
     downgradedNodeStopsAndLosesNothing();
@@ -103,8 +103,8 @@ final class MixedVersionsTest {
   private void downgradedNodeStopsAndLosesNothing() throws IOException {
     assertInstanceOf(
         AppendReply.Applied.class,
-        append("n1", new Command.ForShards(new ShardStep.RequireFences())));
-    restart("n3", new CodecToCome(BatchCodec.FENCES_FORMAT - 1));
+        append("n1", new Command.ShardOp(new ShardCommand.RequireFences())));
+    restart("n3", new FutureCodec(BatchCodec.FENCES_FORMAT - 1));
     TestNodes.await("n3 stops", () -> nodes.get("n3").node().obstacle() == Refusal.OUTDATED);
     String trouble = String.valueOf(nodes.get("n3").node().participation().trouble());
     assertTrue(
@@ -113,9 +113,9 @@ final class MixedVersionsTest {
     write("n1");
     TestNodes.await("the leader knows the version", () -> HELD_BACK.equals(writeNew("n1")));
     Command delete = new Command.Delete(Key.of("k"), Precondition.NONE);
-    Command fenced = new Command.Once(new RequestId("c", 1), delete, new Fence(1, null));
+    Command fenced = new Command.Idempotent(new RequestId("c", 1), delete, new Fence(1, null));
     assertInstanceOf(AppendReply.Applied.class, append("n1", fenced), "no other form is left");
-    restart("n3", new CodecToCome());
+    restart("n3", new FutureCodec());
     write("n3");
     TestNodes.await(
         "n3 has all writes",
@@ -127,7 +127,7 @@ final class MixedVersionsTest {
 
   private void olderNodeCannotJoin() throws IOException {
     nodes.named("n4").start("n4", new StartMode.Join());
-    Newcomer older = new Newcomer("n4", nodes.address("n4"));
+    JoinRequest older = new JoinRequest("n4", nodes.address("n4"));
     ChangeReply.Refused refused =
         assertInstanceOf(
             ChangeReply.Refused.class, nodes.get("n1").node().cluster().join(older).join());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.application.api.Cluster.ChangeReply;
-import io.raftkv.application.api.Cluster.Newcomer;
+import io.raftkv.application.api.Cluster.JoinRequest;
 import io.raftkv.application.port.AppendReply;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member that is restarted with another address takes part again. */
-@BesideOthers
+@RunsConcurrently
 final class MovedMemberTest {
   @TempDir private Path folder;
   private TestNodes nodes;
@@ -102,7 +102,7 @@ final class MovedMemberTest {
               .get(leader)
               .node()
               .cluster()
-              .join(new Newcomer(stopped, strangers.address(stopped)))
+              .join(new JoinRequest(stopped, strangers.address(stopped)))
               .join();
       assertInstanceOf(ChangeReply.Refused.class, reply);
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The log of a cluster with one node fulfils the contract of every log. */
-@BesideOthers
+@RunsConcurrently
 final class RaftLogTest extends ReplicatedLogContract {
   @TempDir private Path folder;
   private @Nullable PeerNetwork network;

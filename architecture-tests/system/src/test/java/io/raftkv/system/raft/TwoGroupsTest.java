@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process can take part in groups with different members, over one port. */
-@BesideOthers
+@RunsConcurrently
 final class TwoGroupsTest {
   private static final List<String> LEFT = List.of("n1", "n2", "n3");
   private static final List<String> RIGHT = List.of("n2", "n3", "n4");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster where one node's clock is wrong. */
-@BesideOthers
+@RunsConcurrently
 final class WrongClockTest {
   private static final Instant NOW = Instant.parse("2027-01-15T08:00:00Z");
   private static final Duration MINUTE = Duration.ofMinutes(1);

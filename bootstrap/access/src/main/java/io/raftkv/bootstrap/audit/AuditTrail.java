@@ -28,14 +28,14 @@ public final class AuditTrail implements AuditLog {
   private final Optional<Path> file;
   private final InstantSource clock;
   private final AtomicLong lost = new AtomicLong();
-  private final StrangersBudget budget;
+  private final AnonymousAuditLimit budget;
   private volatile @Nullable AuditFile opened;
 
   /** Creates an audit log in the file, which {@link #open} opens, or in the server's log. */
   public AuditTrail(Optional<Path> file, InstantSource clock) {
     this.file = file;
     this.clock = clock;
-    this.budget = new StrangersBudget(clock);
+    this.budget = new AnonymousAuditLimit(clock);
   }
 
   /** Makes the server's log take events whatever its level. Call this once that log is set up. */

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import io.raftkv.application.access.AccessService;
-import io.raftkv.application.access.KeyUse;
-import io.raftkv.application.access.Tenants;
+import io.raftkv.application.access.ApiKeyUsage;
+import io.raftkv.application.access.TenantQuotas;
+import io.raftkv.application.access.UserAuth;
 import io.raftkv.application.api.AuthReply;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Credentials;
@@ -22,9 +22,9 @@ import io.raftkv.application.service.ReadGate;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.AccessDirectory;
-import io.raftkv.domain.access.DirectoryEntry;
-import io.raftkv.domain.access.DirectoryWatcher;
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.access.AuthStateListener;
 import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
@@ -52,18 +52,18 @@ final class TokenLifeTest {
 
   private final AtomicLong millis = new AtomicLong(START);
   private final InstantSource clock = () -> Instant.ofEpochMilli(millis.get());
-  private final AccessDirectory directory = new AccessDirectory(new Unwatched());
+  private final AuthState directory = new AuthState(new Unwatched());
   private final JwtTokens tokens =
       new JwtTokens(List.of("a secret of no less than 32 bytes"), Duration.ofDays(36_500), clock);
-  private final AccessService access = access(tokens);
+  private final UserAuth access = access(tokens);
   private final String token = tokens.issue(claims(Role.READ));
 
-  private static final class Unwatched implements DirectoryWatcher {
+  private static final class Unwatched implements AuthStateListener {
     @Override
-    public void added(DirectoryEntry entry) {}
+    public void added(AuthEntry entry) {}
 
     @Override
-    public void removed(DirectoryEntry entry) {}
+    public void removed(AuthEntry entry) {}
   }
 
   TokenLifeTest() {
@@ -76,22 +76,22 @@ final class TokenLifeTest {
     return new Tokens.Claims(TOKEN, USER, "whoever", role, 3, START, START + HOUR);
   }
 
-  private AccessService access(Tokens verifier) {
+  private UserAuth access(Tokens verifier) {
     GroupCommit unused =
         new GroupCommit(
             new InMemoryReplicatedLog(new ArrayList<>()),
             new CommitOptions(true, 1, 1, Duration.ZERO, 1, 1, Duration.ofSeconds(1)),
             clock,
             System::nanoTime);
-    return new AccessService(
+    return new UserAuth(
         true,
         () -> directory,
         verifier,
-        new KeyUse(() -> directory, unused),
+        new ApiKeyUsage(() -> directory, unused),
         authority -> {
           throw new IllegalStateException("not used by these tests");
         },
-        new Tenants(new StateMachine(new Retention(1, 1), ChangeListener.NONE), _ -> 0),
+        new TenantQuotas(new StateMachine(new Retention(1, 1), ChangeListener.NONE), _ -> 0),
         new ReadGate(ReadBarrier.ALONE),
         noWatches(),
         AuditLog.NONE,
@@ -111,7 +111,7 @@ final class TokenLifeTest {
         System::nanoTime);
   }
 
-  private AuthReply reply(AccessService service) {
+  private AuthReply reply(UserAuth service) {
     return service.authenticate(
         new Credentials.Bearer(token), Origin.of("192.0.2.1", false, "request"));
   }
@@ -150,7 +150,7 @@ final class TokenLifeTest {
   @Test
   void aTokenOfAReplacedSecretIsRefused() {
     assertInstanceOf(AuthReply.Admitted.class, reply(access));
-    AccessService restarted =
+    UserAuth restarted =
         access(
             new JwtTokens(
                 List.of("another one of no less than 32 bytes"), Duration.ofDays(36_500), clock));

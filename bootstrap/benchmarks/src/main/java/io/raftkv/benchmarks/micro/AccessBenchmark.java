@@ -1,10 +1,10 @@
 package io.raftkv.benchmarks.micro;
 
 import io.raftkv.adapters.storage.wal.WalObserver;
-import io.raftkv.application.access.AccessService;
-import io.raftkv.application.access.FirstAdmin;
-import io.raftkv.application.access.KeyUse;
-import io.raftkv.application.access.Tenants;
+import io.raftkv.application.access.AdminBootstrap;
+import io.raftkv.application.access.ApiKeyUsage;
+import io.raftkv.application.access.TenantQuotas;
+import io.raftkv.application.access.UserAuth;
 import io.raftkv.application.api.AuthReply;
 import io.raftkv.application.api.Credentials;
 import io.raftkv.application.api.Origin;
@@ -59,7 +59,7 @@ public class AccessBenchmark {
   private final InstantSource clock = InstantSource.system();
   private WorkFolder folder;
   private StandaloneStore opened;
-  private AccessService access;
+  private UserAuth access;
   private Credentials key;
   private Credentials seen;
   private String[] fresh;
@@ -73,18 +73,19 @@ public class AccessBenchmark {
         StandaloneStore.open(
             folder.path(), new StandaloneStore.Options(false, true, true), WalObserver.NONE);
     try (BcryptPasswords passwords = new BcryptPasswords(LEAST_COST)) {
-      new FirstAdmin(
+      new AdminBootstrap(
               opened.stateMachine()::directory,
               new ReadGate(ReadBarrier.ALONE),
               opened.groupCommit(),
               passwords,
-              new FirstAdmin.Secrets("a password", KEY, false),
+              new AdminBootstrap.Secrets("a password", KEY, false),
               () -> true,
               clock)
           .attempt()
           .join();
     }
-    User admin = Objects.requireNonNull(opened.stateMachine().directory().user(FirstAdmin.ADMIN));
+    User admin =
+        Objects.requireNonNull(opened.stateMachine().directory().user(AdminBootstrap.ADMIN));
     JwtTokens tokens = new JwtTokens(SECRETS, Duration.ofDays(36_500), clock);
     fresh = new String[FRESH_TOKENS];
     for (int i = 0; i < FRESH_TOKENS; i++) {
@@ -110,13 +111,13 @@ public class AccessBenchmark {
   @Setup(Level.Iteration)
   public void forget() {
     access =
-        new AccessService(
+        new UserAuth(
             true,
             opened.stateMachine()::directory,
             new JwtTokens(SECRETS, Duration.ofDays(36_500), clock),
-            new KeyUse(opened.stateMachine()::directory, opened.groupCommit()),
+            new ApiKeyUsage(opened.stateMachine()::directory, opened.groupCommit()),
             opened.store()::forCaller,
-            new Tenants(opened.stateMachine(), _ -> 0),
+            new TenantQuotas(opened.stateMachine(), _ -> 0),
             new ReadGate(ReadBarrier.ALONE),
             new WatchHub(
                 opened.stateMachine(),

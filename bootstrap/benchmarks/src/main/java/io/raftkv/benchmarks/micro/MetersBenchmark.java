@@ -11,7 +11,7 @@ import io.raftkv.benchmarks.store.WorkFolder;
 import io.raftkv.bootstrap.metrics.GrpcMeters;
 import io.raftkv.bootstrap.metrics.HttpMeters;
 import io.raftkv.bootstrap.metrics.MeteredStore;
-import io.raftkv.bootstrap.metrics.Series;
+import io.raftkv.bootstrap.metrics.MetricsRegistry;
 import io.raftkv.domain.key.Key;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -46,7 +46,7 @@ public class MetersBenchmark {
   /** Creates the meters as a server does, and a store without keys. */
   @Setup(Level.Trial)
   public void make() throws IOException {
-    PrometheusMeterRegistry registry = Series.registry();
+    PrometheusMeterRegistry registry = MetricsRegistry.registry();
     http = new HttpMeters(registry);
     grpc = new GrpcMeters(registry);
     folder = WorkFolder.create("meters");

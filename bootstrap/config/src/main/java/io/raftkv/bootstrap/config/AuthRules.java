@@ -17,9 +17,9 @@ final class AuthRules {
   /**
    * Checks the settings.
    *
-   * @throws ConfigFault if they break a rule
+   * @throws ConfigException if they break a rule
    */
-  static void check(Configuration configuration) throws ConfigFault {
+  static void check(Configuration configuration) throws ConfigException {
     if (!configuration.value(Settings.AUTH_ENABLED)) {
       return;
     }
@@ -37,7 +37,7 @@ final class AuthRules {
     }
   }
 
-  private static void checkKey(Configuration configuration) throws ConfigFault {
+  private static void checkKey(Configuration configuration) throws ConfigException {
     int length = configuration.value(Settings.ADMIN_KEY).length();
     if (length > 0 && length < ADMIN_KEY_CHARS_MIN) {
       throw fault(
@@ -54,7 +54,7 @@ final class AuthRules {
   }
 
   /** Applies the limits that hold for every user's password, so that the first user can log in. */
-  private static void checkPassword(Configuration configuration) throws ConfigFault {
+  private static void checkPassword(Configuration configuration) throws ConfigException {
     String password = configuration.value(Settings.ADMIN_PASSWORD);
     if (configuration.value(Settings.RESET_ADMIN) && password.isEmpty()) {
       throw fault(
@@ -77,7 +77,8 @@ final class AuthRules {
     }
   }
 
-  private static ConfigFault fault(Configuration configuration, Setting<?> setting, String what) {
-    return new ConfigFault(configuration.origin(setting) + ": " + setting.name() + ": " + what);
+  private static ConfigException fault(
+      Configuration configuration, Setting<?> setting, String what) {
+    return new ConfigException(configuration.origin(setting) + ": " + setting.name() + ": " + what);
   }
 }

@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.config;
 
-import io.raftkv.adapters.backup.PlaceAddress;
+import io.raftkv.adapters.backup.BackupLocation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,11 +11,11 @@ final class BackupRules {
 
   private BackupRules() {}
 
-  static void check(Configuration configuration) throws ConfigFault {
+  static void check(Configuration configuration) throws ConfigException {
     try {
       var _ = BackupSettings.key(configuration);
     } catch (IllegalArgumentException e) {
-      throw new ConfigFault(String.valueOf(e.getMessage()));
+      throw new ConfigException(String.valueOf(e.getMessage()));
     }
     if (configuration.value(BackupSettings.TO).isEmpty()) {
       for (Setting<?> idle : List.of(BackupSettings.RECIPIENTS, BackupSettings.S3_ENDPOINT)) {
@@ -28,7 +28,8 @@ final class BackupRules {
     if (configuration.value(BackupSettings.EVERY).compareTo(LEAST) < 0) {
       throw fault(configuration, BackupSettings.EVERY, "it must be a second at least");
     }
-    if (configuration.value(BackupSettings.TO).get() instanceof PlaceAddress.Folder(Path folder)) {
+    if (configuration.value(BackupSettings.TO).get()
+        instanceof BackupLocation.Folder(Path folder)) {
       for (Path data :
           List.of(configuration.value(Settings.DATA_DIR), configuration.raftFolder())) {
         if (absolute(folder).startsWith(absolute(data))) {
@@ -47,7 +48,8 @@ final class BackupRules {
     return path.toAbsolutePath().normalize();
   }
 
-  private static ConfigFault fault(Configuration configuration, Setting<?> setting, String what) {
-    return new ConfigFault(configuration.origin(setting) + ": " + setting.name() + ": " + what);
+  private static ConfigException fault(
+      Configuration configuration, Setting<?> setting, String what) {
+    return new ConfigException(configuration.origin(setting) + ": " + setting.name() + ": " + what);
   }
 }

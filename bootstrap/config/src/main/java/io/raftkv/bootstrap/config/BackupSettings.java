@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.config;
 
 import io.raftkv.adapters.backup.AgeRecipients;
-import io.raftkv.adapters.backup.PlaceAddress;
+import io.raftkv.adapters.backup.BackupLocation;
 import io.raftkv.adapters.backup.S3Access;
 import io.raftkv.adapters.backup.S3Key;
 import java.time.Duration;
@@ -12,7 +12,7 @@ public final class BackupSettings {
   static final SettingTable TABLE = new SettingTable();
 
   /** The place where backups are kept. If it is empty, the server takes none. */
-  public static final Setting<Optional<PlaceAddress>> TO =
+  public static final Setting<Optional<BackupLocation>> TO =
       TABLE.plain(
           "backup.to",
           BackupTypes.PLACE,

@@ -1,20 +1,20 @@
 package io.raftkv.bootstrap.config;
 
 import io.raftkv.adapters.backup.AgeRecipients;
-import io.raftkv.adapters.backup.PlaceAddress;
+import io.raftkv.adapters.backup.BackupLocation;
 import java.util.Optional;
 
 /** The types of the settings for the place of backups and for their encryption. */
 final class BackupTypes {
   /** The place of backups; an empty text means none. */
-  static final SettingType<Optional<PlaceAddress>> PLACE =
+  static final SettingType<Optional<BackupLocation>> PLACE =
       new SettingType<>(
           "place",
           text ->
               text.isEmpty()
                   ? Optional.empty()
-                  : Optional.of(SettingType.parsed(text, PlaceAddress::parse)),
-          place -> place.map(PlaceAddress::toString).orElse(""));
+                  : Optional.of(SettingType.parsed(text, BackupLocation::parse)),
+          place -> place.map(BackupLocation::toString).orElse(""));
 
   static final SettingType<AgeRecipients> RECIPIENTS =
       new SettingType<>(

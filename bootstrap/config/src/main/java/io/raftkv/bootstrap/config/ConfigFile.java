@@ -26,7 +26,7 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
 final class ConfigFile {
   private final Path path;
   private final Map<String, String> environment;
-  private final List<Given> found = new ArrayList<>();
+  private final List<RawSetting> found = new ArrayList<>();
   private final Map<String, String> lines = new HashMap<>();
 
   private ConfigFile(Path path, Map<String, String> environment) {
@@ -37,9 +37,9 @@ final class ConfigFile {
   /**
    * Reads all values of the file.
    *
-   * @throws ConfigFault if the file cannot be read, is malformed, or has an unknown key
+   * @throws ConfigException if the file cannot be read, is malformed, or has an unknown key
    */
-  static List<Given> read(Path path, Map<String, String> environment) throws ConfigFault {
+  static List<RawSetting> read(Path path, Map<String, String> environment) throws ConfigException {
     ConfigFile file = new ConfigFile(path, environment);
     // Reads UTF-8, and UTF-16 with a byte-order mark, which some editors on Windows write.
     try (Reader reader = new UnicodeReader(Files.newInputStream(path))) {
@@ -50,7 +50,7 @@ final class ConfigFile {
     } catch (IOException e) {
       throw unreadable(path, e);
     } catch (MarkedYAMLException e) {
-      throw new ConfigFault(
+      throw new ConfigException(
           path
               + ":"
               + (e.getProblemMark() == null ? 1 : e.getProblemMark().getLine() + 1)
@@ -60,13 +60,13 @@ final class ConfigFile {
       if (e.getCause() instanceof IOException fault) {
         throw unreadable(path, fault);
       }
-      throw new ConfigFault(path + ": not valid YAML or JSON: " + firstLine(e));
+      throw new ConfigException(path + ": not valid YAML or JSON: " + firstLine(e));
     }
     return file.found;
   }
 
-  private static ConfigFault unreadable(Path path, IOException fault) {
-    return new ConfigFault(
+  private static ConfigException unreadable(Path path, IOException fault) {
+    return new ConfigException(
         path
             + ": the configuration file cannot be read ("
             + IoReason.alone(fault)
@@ -89,12 +89,12 @@ final class ConfigFile {
     return message == null ? "unreadable" : message.lines().findFirst().orElse("unreadable");
   }
 
-  private void section(String prefix, Node node) throws ConfigFault {
+  private void section(String prefix, Node node) throws ConfigException {
     if (node.getTag().equals(Tag.NULL)) {
       return; // all settings of the section are left out, or are comments
     }
     if (!(node instanceof MappingNode mapping)) {
-      throw new ConfigFault(
+      throw new ConfigException(
           where(node)
               + ": "
               + (prefix.isEmpty() ? "the file" : prefix)
@@ -102,7 +102,7 @@ final class ConfigFile {
     }
     for (NodeTuple entry : mapping.getValue()) {
       if (!(entry.getKeyNode() instanceof ScalarNode key)) {
-        throw new ConfigFault(where(entry.getKeyNode()) + ": a key must be a plain word");
+        throw new ConfigException(where(entry.getKeyNode()) + ": a key must be a plain word");
       }
       String name = prefix.isEmpty() ? key.getValue() : prefix + "." + key.getValue();
       var setting = SettingNames.find(name);
@@ -115,7 +115,7 @@ final class ConfigFile {
       } else {
         Optional<String> meant =
             prefix.isEmpty() ? SettingNames.nearestOnTop(name) : SettingNames.nearest(name);
-        throw new ConfigFault(
+        throw new ConfigException(
             where(key)
                 + ": unknown key "
                 + name
@@ -130,34 +130,34 @@ final class ConfigFile {
     return node instanceof MappingNode || node.getTag().equals(Tag.NULL);
   }
 
-  private void value(Setting<?> setting, String name, Node node) throws ConfigFault {
+  private void value(Setting<?> setting, String name, Node node) throws ConfigException {
     String text = text(name, node, setting.type().isList());
     String earlier = lines.putIfAbsent(setting.name(), where(node));
     if (earlier != null) {
-      throw new ConfigFault(
+      throw new ConfigException(
           where(node) + ": " + name + " is set twice, first at " + earlier + "; keep one");
     }
-    found.add(new Given(setting, name, text, where(node)));
+    found.add(new RawSetting(setting, name, text, where(node)));
   }
 
   /** Returns the text of a value. A setting with several values may have a YAML list. */
-  private String text(String name, Node node, boolean list) throws ConfigFault {
+  private String text(String name, Node node, boolean list) throws ConfigException {
     if (node instanceof ScalarNode scalar && !node.getTag().equals(Tag.NULL)) {
       if (!node.getTag().startsWith(Tag.PREFIX)) {
-        throw new ConfigFault(
+        throw new ConfigException(
             where(node) + ": " + name + " must be written in quotes, since it begins with !");
       }
       return Interpolation.expand(scalar.getValue(), environment, where(node));
     }
     if (!list || !(node instanceof SequenceNode sequence)) {
-      throw new ConfigFault(
+      throw new ConfigException(
           where(node) + ": " + name + " must have one value; give it one, or remove the setting");
     }
     List<String> texts = new ArrayList<>();
     for (Node element : sequence.getValue()) {
       String text = text(name, element, false);
       if (text.contains(",")) {
-        throw new ConfigFault(where(element) + ": " + name + ": an element must have no comma");
+        throw new ConfigException(where(element) + ": " + name + ": an element must have no comma");
       }
       texts.add(text);
     }

@@ -29,7 +29,7 @@ public final class ConfigSource {
         return new ConfigOutcome.Print("RaftKV " + version + "\n");
       }
       Map<String, Configuration.Assigned> values = defaults(terminal);
-      Variables variables = new Variables(environment);
+      EnvironmentSource variables = new EnvironmentSource(environment);
       if (parsed.config() != null) {
         assign(values, ConfigFile.read(parsed.config(), variables.forFile()));
       }
@@ -45,7 +45,7 @@ public final class ConfigSource {
       return parsed.print()
           ? new ConfigOutcome.Print(configuration.print())
           : new ConfigOutcome.Run(configuration);
-    } catch (ConfigFault fault) {
+    } catch (ConfigException fault) {
       return new ConfigOutcome.Refused(fault.line());
     }
   }
@@ -66,9 +66,9 @@ public final class ConfigSource {
     return values;
   }
 
-  private static void assign(Map<String, Configuration.Assigned> values, List<Given> given)
-      throws ConfigFault {
-    for (Given one : given) {
+  private static void assign(Map<String, Configuration.Assigned> values, List<RawSetting> given)
+      throws ConfigException {
+    for (RawSetting one : given) {
       values.put(one.setting().name(), one.assigned());
     }
   }

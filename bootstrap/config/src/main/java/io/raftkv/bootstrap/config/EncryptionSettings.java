@@ -62,9 +62,9 @@ public final class EncryptionSettings {
     return sources.isEmpty() ? null : sources.openRetrying(environment, log);
   }
 
-  static void check(Configuration configuration) throws ConfigFault {
+  static void check(Configuration configuration) throws ConfigException {
     if (configuration.value(ENABLED).equals("true") && configuration.value(KEY).isEmpty()) {
-      throw new ConfigFault(
+      throw new ConfigException(
           configuration.origin(ENABLED)
               + ": encryption.enabled: there is no master key; set encryption.key as well");
     }

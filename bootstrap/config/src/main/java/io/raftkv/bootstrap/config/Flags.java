@@ -23,7 +23,11 @@ final class Flags {
 
   /** The contents of a command line. */
   record Parsed(
-      List<Given> given, @Nullable Path config, boolean help, boolean version, boolean print) {}
+      List<RawSetting> given,
+      @Nullable Path config,
+      boolean help,
+      boolean version,
+      boolean print) {}
 
   Flags() {
     spec = CommandSpec.create().name("kvstore");
@@ -86,9 +90,9 @@ final class Flags {
   /**
    * Reads the arguments.
    *
-   * @throws ConfigFault for an unknown flag, or one without its value
+   * @throws ConfigException for an unknown flag, or one without its value
    */
-  Parsed parse(String[] arguments) throws ConfigFault {
+  Parsed parse(String[] arguments) throws ConfigException {
     ParseResult result;
     try {
       result =
@@ -99,23 +103,23 @@ final class Flags {
               .setAllowOptionsAsOptionParameters(false)
               .parseArgs(Arrays.stream(arguments).map(Flags::dashed).toArray(String[]::new));
     } catch (CommandLine.OverwrittenOptionException e) {
-      throw new ConfigFault(
+      throw new ConfigException(
           e.getOverwritten() == null
               ? "a flag is given twice; keep one"
               : "flag " + name(e) + " is given twice; keep one");
     } catch (CommandLine.ParameterException e) {
-      throw new ConfigFault(e.getMessage() + "; see --help");
+      throw new ConfigException(e.getMessage() + "; see --help");
     }
     for (String unmatched : result.unmatched()) {
       throw unknown(unmatched, arguments);
     }
     Map<String, String> typed = typed(arguments);
-    List<Given> given = new ArrayList<>();
+    List<RawSetting> given = new ArrayList<>();
     for (Setting<?> setting : Settings.all()) {
       OptionSpec option = result.matchedOption("--" + setting.flag());
       if (option != null) {
         given.add(
-            new Given(
+            new RawSetting(
                 setting,
                 setting.name(),
                 result.matchedOptionValue(option.longestName(), ""),
@@ -150,18 +154,18 @@ final class Flags {
     return option.longestName();
   }
 
-  private static @Nullable Path config(ParseResult result) throws ConfigFault {
+  private static @Nullable Path config(ParseResult result) throws ConfigException {
     if (!result.hasMatchedOption("--config")) {
       return null;
     }
     String text = result.matchedOptionValue("--config", "");
     if (text.isBlank()) { // usually from a shell variable that is not set
-      throw new ConfigFault("flag --config is empty; name a file, or leave the flag out");
+      throw new ConfigException("flag --config is empty; name a file, or leave the flag out");
     }
     try {
       return SettingType.PATH.reader().read(text);
     } catch (SettingType.BadValueException e) {
-      throw new ConfigFault("flag --config must be " + e.getMessage());
+      throw new ConfigException("flag --config must be " + e.getMessage());
     }
   }
 
@@ -182,14 +186,14 @@ final class Flags {
     return e.getOverwritten() instanceof OptionSpec option ? option.longestName() : "that";
   }
 
-  private static ConfigFault unknown(String argument, String[] arguments) {
+  private static ConfigException unknown(String argument, String[] arguments) {
     String secret = secretBefore(argument, arguments);
     if (secret != null) {
-      return new ConfigFault(
+      return new ConfigException(
           "unexpected argument behind " + secret + "; write a value with blanks in quotes");
     }
     if (!argument.startsWith("-")) {
-      return new ConfigFault("unexpected argument \"" + argument + "\"; see --help");
+      return new ConfigException("unexpected argument \"" + argument + "\"; see --help");
     }
     String flag = beforeEquals(argument);
     String name = flag.replaceFirst("^-+", "").replace('-', '_');
@@ -197,7 +201,7 @@ final class Flags {
         SettingNames.nearest(name)
             .map(nearest -> "did you mean --" + nearest.replace('_', '-') + "? See --help")
             .orElse("see --help");
-    return new ConfigFault("unknown flag " + flag + "; " + meant);
+    return new ConfigException("unknown flag " + flag + "; " + meant);
   }
 
   /** Returns the flag of a secret that the argument may belong to and that must stay hidden. */

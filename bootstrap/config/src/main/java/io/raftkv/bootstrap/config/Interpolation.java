@@ -15,10 +15,10 @@ final class Interpolation {
    * Returns the text with all references replaced. As in a shell, the default also replaces a
    * variable that is empty.
    *
-   * @throws ConfigFault if a variable is not set and has no default
+   * @throws ConfigException if a variable is not set and has no default
    */
   static String expand(String text, Map<String, String> environment, String where)
-      throws ConfigFault {
+      throws ConfigException {
     Matcher matcher = REFERENCE.matcher(text);
     StringBuilder out = new StringBuilder();
     int end = 0;
@@ -29,7 +29,7 @@ final class Interpolation {
         value = matcher.group("text");
       }
       if (value == null) {
-        throw new ConfigFault(
+        throw new ConfigException(
             where
                 + ": ${"
                 + name

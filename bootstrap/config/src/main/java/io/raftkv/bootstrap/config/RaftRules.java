@@ -7,7 +7,7 @@ import java.util.List;
 final class RaftRules {
   private RaftRules() {}
 
-  static void check(Configuration configuration) throws ConfigFault {
+  static void check(Configuration configuration) throws ConfigException {
     List<Setting<?>> given = new ArrayList<>();
     if (configuration.value(Settings.BOOTSTRAP)) {
       given.add(Settings.BOOTSTRAP);
@@ -43,7 +43,8 @@ final class RaftRules {
     }
   }
 
-  private static ConfigFault fault(Configuration configuration, Setting<?> setting, String what) {
-    return new ConfigFault(configuration.origin(setting) + ": " + setting.name() + ": " + what);
+  private static ConfigException fault(
+      Configuration configuration, Setting<?> setting, String what) {
+    return new ConfigException(configuration.origin(setting) + ": " + setting.name() + ": " + what);
   }
 }

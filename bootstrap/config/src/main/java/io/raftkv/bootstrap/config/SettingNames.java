@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.config;
 
-import io.raftkv.application.edge.Spelling;
+import io.raftkv.application.edge.DidYouMean;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -53,6 +53,6 @@ final class SettingNames {
   }
 
   private static Optional<String> nearest(String mistyped, Collection<String> candidates) {
-    return Optional.ofNullable(Spelling.nearest(mistyped, candidates));
+    return Optional.ofNullable(DidYouMean.nearest(mistyped, candidates));
   }
 }

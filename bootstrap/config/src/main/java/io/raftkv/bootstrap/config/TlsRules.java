@@ -6,7 +6,7 @@ import java.net.URI;
 final class TlsRules {
   private TlsRules() {}
 
-  static void check(Configuration configuration) throws ConfigFault {
+  static void check(Configuration configuration) throws ConfigException {
     boolean enabled = configuration.value(Settings.TLS_ENABLED);
     if (configuration.value(Settings.TLS_CLIENTS) && !enabled) {
       throw fault(
@@ -33,7 +33,8 @@ final class TlsRules {
     }
   }
 
-  private static ConfigFault fault(Configuration configuration, Setting<?> setting, String what) {
-    return new ConfigFault(configuration.origin(setting) + ": " + setting.name() + ": " + what);
+  private static ConfigException fault(
+      Configuration configuration, Setting<?> setting, String what) {
+    return new ConfigException(configuration.origin(setting) + ": " + setting.name() + ": " + what);
   }
 }

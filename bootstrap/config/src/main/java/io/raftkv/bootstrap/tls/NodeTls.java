@@ -44,7 +44,7 @@ public final class NodeTls {
     this.inCluster = inCluster;
     this.clock = clock;
     used = files.read();
-    Credentials first = Credentials.of(used, inCluster, clock.instant());
+    TlsMaterial first = TlsMaterial.of(used, inCluster, clock.instant());
     context = first.context();
     ends = first.ends();
     peerKeys = KeyManagerUtils.createSwappableKeyManager(first.keys());
@@ -58,7 +58,7 @@ public final class NodeTls {
   /**
    * Creates the TLS of the node that the configuration describes.
    *
-   * @throws TlsFault if a file is invalid
+   * @throws TlsException if a file is invalid
    */
   public static NodeTls of(Configuration configuration, InstantSource clock) {
     boolean inCluster = configuration.value(Settings.RAFT_ENABLED);
@@ -123,19 +123,19 @@ public final class NodeTls {
     try {
       TlsFiles.Texts texts = files.read();
       if (!texts.equals(used)) {
-        use(texts, Credentials.of(texts, inCluster, clock.instant()));
+        use(texts, TlsMaterial.of(texts, inCluster, clock.instant()));
       } else if (reported) {
         LOG.info("the files of TLS are valid again, and the same as before");
       }
       trouble = "";
       reported = false;
-    } catch (TlsFault fault) {
+    } catch (TlsException fault) {
       reject(String.valueOf(fault.getMessage()));
     }
     remind();
   }
 
-  private void use(TlsFiles.Texts texts, Credentials credentials) {
+  private void use(TlsFiles.Texts texts, TlsMaterial credentials) {
     used = texts;
     ends = credentials.ends();
     nextReminder = Instant.MIN;
@@ -149,7 +149,7 @@ public final class NodeTls {
     warn(credentials);
   }
 
-  private void warn(Credentials credentials) {
+  private void warn(TlsMaterial credentials) {
     if (credentials.warning() != null) {
       LOG.warn("{}: {}; {}", files.certificate(), credentials.warning(), CertifiedKey.ADVICE);
     }

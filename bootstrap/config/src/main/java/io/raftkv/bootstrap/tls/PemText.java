@@ -95,8 +95,8 @@ record PemText(String setting, Path file, String text) {
     return signature.verify(signed);
   }
 
-  TlsFault fault(String what) {
-    return new TlsFault(setting, file, what);
+  TlsException fault(String what) {
+    return new TlsException(setting, file, what);
   }
 
   /** Returns the file's name without its text, which may be a private key. */

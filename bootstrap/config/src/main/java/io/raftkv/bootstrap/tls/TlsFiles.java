@@ -31,7 +31,7 @@ record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
   /**
    * Reads the files.
    *
-   * @throws TlsFault if a file cannot be read; the message names the file
+   * @throws TlsException if a file cannot be read; the message names the file
    */
   Texts read() {
     return new Texts(
@@ -45,7 +45,7 @@ record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
       return new PemText(
           setting, file, Files.readString(file, StandardCharsets.ISO_8859_1)); // PEM is ASCII
     } catch (IOException e) {
-      throw new TlsFault(
+      throw new TlsException(
           setting,
           file,
           IoReason.alone(e)

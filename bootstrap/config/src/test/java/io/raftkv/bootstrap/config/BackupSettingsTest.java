@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.adapters.backup.PlaceAddress;
+import io.raftkv.adapters.backup.BackupLocation;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,7 +27,7 @@ final class BackupSettingsTest {
                 load("--backup.to=s3://bucket/a", "--backup.recipients=" + PUBLIC + "," + PUBLIC))
             .configuration();
     assertEquals(
-        Optional.of(new PlaceAddress.Bucket("bucket", "a")), settings.value(BackupSettings.TO));
+        Optional.of(new BackupLocation.Bucket("bucket", "a")), settings.value(BackupSettings.TO));
     assertEquals(2, settings.value(BackupSettings.RECIPIENTS).keys().size());
     assertTrue(settings.print().contains("to: \"s3://bucket/a\""));
   }

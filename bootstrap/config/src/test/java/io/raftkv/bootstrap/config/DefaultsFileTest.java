@@ -23,7 +23,7 @@ final class DefaultsFileTest {
         COMMENTED_OUT.matcher(Files.readString(SHIPPED)).replaceAll(line -> line.group(1));
     Path file = Files.writeString(folder.resolve("kvstore.yaml"), uncommented);
     Map<String, String> shipped = new LinkedHashMap<>();
-    for (Given given : ConfigFile.read(file, Map.of())) {
+    for (RawSetting given : ConfigFile.read(file, Map.of())) {
       var _ = given.assigned(); // fails if the value is invalid
       shipped.put(given.name(), given.text());
     }

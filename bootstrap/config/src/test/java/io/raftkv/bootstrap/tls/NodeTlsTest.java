@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.testkit.LogLines;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.Identity;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which TLS files a node accepts at the start and later, and how it reports the others. */
 final class NodeTlsTest {
-  private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
-  private static final TestAuthority OTHER = TestAuthority.named("other");
+  private static final TestCa AUTHORITY = TestCa.named("authority");
+  private static final TestCa OTHER = TestCa.named("other");
 
   @TempDir Path folder;
   private Instant now = Instant.now();
@@ -43,7 +43,7 @@ final class NodeTlsTest {
     return new TlsFiles(file("cert.pem"), file("key.pem"), withAuthorities ? file("ca.pem") : null);
   }
 
-  private void write(Identity own, TestAuthority authority) throws IOException {
+  private void write(TestIdentity own, TestCa authority) throws IOException {
     own.write(file("cert.pem"), file("key.pem"));
     Files.writeString(file("ca.pem"), authority.text());
   }
@@ -64,7 +64,7 @@ final class NodeTlsTest {
   @ParameterizedTest
   @CsvSource({"EC,false", "EC,true", "RSA,false", "RSA,true"})
   void ecAndRsaKeysAreReadInOldAndNewFormats(String kind, boolean oldForm) throws IOException {
-    Identity own = AUTHORITY.issue(CertificateWish.server().withKey(kind));
+    TestIdentity own = AUTHORITY.issue(CertificateSpec.server().withKey(kind));
     write(own, AUTHORITY);
     if (oldForm) {
       Files.writeString(file("key.pem"), own.oldKeyText());
@@ -80,7 +80,7 @@ final class NodeTlsTest {
   /** The files contain what openssl writes before an EC key and before a certificate. */
   @Test
   void otherTextInTheFilesIsIgnored() throws IOException {
-    Identity own = AUTHORITY.issue(CertificateWish.server());
+    TestIdentity own = AUTHORITY.issue(CertificateSpec.server());
     Files.writeString(
         file("key.pem"),
         "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n"
@@ -92,8 +92,8 @@ final class NodeTlsTest {
 
   @Test
   void theWholeChainIsSent() throws IOException {
-    TestAuthority between = AUTHORITY.intermediate("between").intermediate("below");
-    Identity own = between.issue(CertificateWish.node("n1"));
+    TestCa between = AUTHORITY.intermediate("between").intermediate("below");
+    TestIdentity own = between.issue(CertificateSpec.node("n1"));
     assertEquals(3, own.chain().size());
     write(own, AUTHORITY);
     NodeTls tls = inCluster();
@@ -111,7 +111,7 @@ final class NodeTlsTest {
   }
 
   private void assertRefused(String setting, String why) {
-    TlsFault fault = assertThrows(TlsFault.class, this::inCluster);
+    TlsException fault = assertThrows(TlsException.class, this::inCluster);
     String line = String.valueOf(fault.getMessage());
     assertTrue(line.startsWith(setting + " " + folder), line);
     assertTrue(line.contains(why), line);
@@ -120,16 +120,16 @@ final class NodeTlsTest {
 
   @Test
   void invalidFilesPreventTheStart() throws IOException {
-    Identity own = AUTHORITY.issue(CertificateWish.node("n1"));
+    TestIdentity own = AUTHORITY.issue(CertificateSpec.node("n1"));
     assertRefused("tls.cert_file", "no such file");
     write(own, AUTHORITY);
     Files.writeString(file("key.pem"), "");
     assertRefused("tls.key_file", "no private key");
     Files.writeString(file("key.pem"), own.keyText().substring(0, 60));
     assertRefused("tls.key_file", "no private key");
-    Files.writeString(file("key.pem"), AUTHORITY.issue(CertificateWish.node("n1")).keyText());
+    Files.writeString(file("key.pem"), AUTHORITY.issue(CertificateSpec.node("n1")).keyText());
     assertRefused("tls.key_file", "not the key of the certificate");
-    Identity rsa = AUTHORITY.issue(CertificateWish.node("n1").withKey("RSA"));
+    TestIdentity rsa = AUTHORITY.issue(CertificateSpec.node("n1").withKey("RSA"));
     Files.writeString(file("key.pem"), rsa.keyText());
     assertRefused("tls.key_file", "not the key of the certificate");
     Files.writeString(
@@ -152,14 +152,14 @@ final class NodeTlsTest {
 
   @Test
   void aCertificateMustFitItsUseAndBeValidNow() throws IOException {
-    write(AUTHORITY.issue(CertificateWish.client("n1")), AUTHORITY);
+    write(AUTHORITY.issue(CertificateSpec.client("n1")), AUTHORITY);
     assertRefused("tls.cert_file", "not one for servers");
-    write(AUTHORITY.issue(CertificateWish.server()), AUTHORITY);
+    write(AUTHORITY.issue(CertificateSpec.server()), AUTHORITY);
     assertRefused("tls.cert_file", "clientAuth");
     assertNotNull(standalone()); // a standalone server is never a TLS client
     Instant begins = now.plus(Duration.ofDays(1));
     write(
-        AUTHORITY.issue(CertificateWish.node("n1").valid(begins, begins.plus(Duration.ofDays(1)))),
+        AUTHORITY.issue(CertificateSpec.node("n1").valid(begins, begins.plus(Duration.ofDays(1)))),
         AUTHORITY);
     assertRefused("tls.cert_file", "not valid before");
     now = begins.plus(Duration.ofDays(2));
@@ -168,12 +168,12 @@ final class NodeTlsTest {
 
   @Test
   void changedFilesAreLoaded() throws IOException {
-    write(AUTHORITY.issue(CertificateWish.node("n1")), AUTHORITY);
+    write(AUTHORITY.issue(CertificateSpec.node("n1")), AUTHORITY);
     NodeTls tls = inCluster();
     SSLContext before = tls.context();
     tls.look();
     assertSame(before, tls.context());
-    Identity renewed = OTHER.issue(CertificateWish.node("n1"));
+    TestIdentity renewed = OTHER.issue(CertificateSpec.node("n1"));
     write(renewed, OTHER);
     tls.look();
     assertEquals(renewed.chain().getFirst(), certificateOf(tls));
@@ -186,10 +186,10 @@ final class NodeTlsTest {
 
   @Test
   void aChangeWithTheSameTimeAndSizeIsNoticed() throws IOException {
-    write(AUTHORITY.issue(CertificateWish.node("n1")), AUTHORITY);
+    write(AUTHORITY.issue(CertificateSpec.node("n1")), AUTHORITY);
     FileTime time = Files.getLastModifiedTime(file("cert.pem"));
     NodeTls tls = standalone();
-    Identity renewed = AUTHORITY.issue(CertificateWish.node("n1"));
+    TestIdentity renewed = AUTHORITY.issue(CertificateSpec.node("n1"));
     write(renewed, AUTHORITY);
     Files.setLastModifiedTime(file("cert.pem"), time);
     Files.setLastModifiedTime(file("key.pem"), time);
@@ -200,8 +200,8 @@ final class NodeTlsTest {
   /** Kubernetes renews secrets like this: the files are links through a link that it replaces. */
   @Test
   void aReplacedLinkIsNoticed() throws IOException {
-    Identity first = AUTHORITY.issue(CertificateWish.node("n1"));
-    Identity second = AUTHORITY.issue(CertificateWish.node("n1"));
+    TestIdentity first = AUTHORITY.issue(CertificateSpec.node("n1"));
+    TestIdentity second = AUTHORITY.issue(CertificateSpec.node("n1"));
     Path one = Files.createDirectory(file("..one"));
     Path two = Files.createDirectory(file("..two"));
     first.write(one.resolve("cert.pem"), one.resolve("key.pem"));
@@ -221,11 +221,11 @@ final class NodeTlsTest {
   @ParameterizedTest
   @ValueSource(strings = {"half", "gone", "key of before", "expired", "of a client"})
   void invalidNewFilesAreNotUsedAndReportedOnce(String what) throws IOException {
-    Identity own = AUTHORITY.issue(CertificateWish.node("n1"));
+    TestIdentity own = AUTHORITY.issue(CertificateSpec.node("n1"));
     write(own, AUTHORITY);
     NodeTls tls = inCluster();
     SSLContext before = tls.context();
-    Identity renewed = AUTHORITY.issue(CertificateWish.node("n1"));
+    TestIdentity renewed = AUTHORITY.issue(CertificateSpec.node("n1"));
     try (LogLines log = new LogLines(NodeTls.class)) {
       switch (what) {
         case "half" -> Files.writeString(file("cert.pem"), renewed.chainText().substring(0, 300));
@@ -234,10 +234,10 @@ final class NodeTlsTest {
         case "expired" ->
             write(
                 AUTHORITY.issue(
-                    CertificateWish.node("n1")
+                    CertificateSpec.node("n1")
                         .valid(now.minus(Duration.ofDays(2)), now.minus(Duration.ofDays(1)))),
                 AUTHORITY);
-        case "of a client" -> write(AUTHORITY.issue(CertificateWish.client("n1")), AUTHORITY);
+        case "of a client" -> write(AUTHORITY.issue(CertificateSpec.client("n1")), AUTHORITY);
         default -> throw new IllegalArgumentException(what);
       }
       tls.look();
@@ -263,7 +263,7 @@ final class NodeTlsTest {
   void anExpiringCertificateIsReportedDaily() throws IOException {
     write(
         AUTHORITY.issue(
-            CertificateWish.node("n1")
+            CertificateSpec.node("n1")
                 .valid(now.minus(Duration.ofDays(1)), now.plus(Duration.ofDays(31)))),
         AUTHORITY);
     try (LogLines log = new LogLines(NodeTls.class)) {
@@ -288,7 +288,7 @@ final class NodeTlsTest {
   @ParameterizedTest
   @CsvSource({"secp521r1,P-521", "Ed25519,Ed25519", "Ed448,Ed448"})
   void aKeyThatManyClientsRefuseIsReported(String kind, String name) throws IOException {
-    CertificateWish rare = CertificateWish.node("n1").withKey(kind);
+    CertificateSpec rare = CertificateSpec.node("n1").withKey(kind);
     write(AUTHORITY.issue(rare), AUTHORITY);
     try (LogLines log = new LogLines(NodeTls.class)) {
       NodeTls tls = inCluster();
@@ -297,7 +297,7 @@ final class NodeTlsTest {
       assertTrue(log.lines().getFirst().startsWith("WARN"), log.lines().toString());
       assertTrue(log.lines().getFirst().contains("kind " + name + ":"), log.lines().toString());
       assertTrue(log.lines().getFirst().contains("openssl req"), log.lines().toString());
-      write(AUTHORITY.issue(CertificateWish.node("n1").withKey("secp384r1")), AUTHORITY);
+      write(AUTHORITY.issue(CertificateSpec.node("n1").withKey("secp384r1")), AUTHORITY);
       tls.look();
       assertEquals(2, log.lines().size(), log.lines().toString());
       write(AUTHORITY.issue(rare), AUTHORITY);
@@ -309,7 +309,7 @@ final class NodeTlsTest {
 
   @Test
   void aCurveThatTlsCannotUseIsRefusedByName() throws IOException {
-    write(AUTHORITY.issue(CertificateWish.node("n1")), AUTHORITY);
+    write(AUTHORITY.issue(CertificateSpec.node("n1")), AUTHORITY);
     Files.writeString(
         file("cert.pem"),
         """
@@ -329,7 +329,7 @@ final class NodeTlsTest {
 
   @Test
   void theKeyIsNotPartOfTheText() throws IOException {
-    Identity own = AUTHORITY.issue(CertificateWish.node("n1"));
+    TestIdentity own = AUTHORITY.issue(CertificateSpec.node("n1"));
     write(own, AUTHORITY);
     @Nullable String text = files(true).read().toString();
     assertEquals("Texts[]", text);

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.testkit.LogLines;
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.Identity;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
+import io.raftkv.testkit.tls.TestIdentity;
 import java.security.GeneralSecurityException;
 import java.util.Set;
 import javax.net.ssl.KeyManager;
@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests whose certificates a node accepts from other nodes, as a client and as a server. */
 final class PeerTrustTest {
-  private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
-  private static final TestAuthority OTHER = TestAuthority.named("other");
-  private static final Identity NODE = AUTHORITY.issue(CertificateWish.node("n1"));
+  private static final TestCa AUTHORITY = TestCa.named("authority");
+  private static final TestCa OTHER = TestCa.named("other");
+  private static final TestIdentity NODE = AUTHORITY.issue(CertificateSpec.node("n1"));
 
   /** Returns the context of a node, which trusts the same certificates as a real node. */
-  private static SSLContext node(Identity own) throws GeneralSecurityException {
+  private static SSLContext node(TestIdentity own) throws GeneralSecurityException {
     SSLContext context = SSLContext.getInstance("TLS");
     context.init(
         new KeyManager[] {own.keys()}, new TrustManager[] {new PeerTrust(AUTHORITY.trust())}, null);
@@ -37,24 +37,24 @@ final class PeerTrustTest {
 
   @Test
   void nodesAcceptEachOther() throws GeneralSecurityException {
-    Identity other = AUTHORITY.issue(CertificateWish.node("n2"));
+    TestIdentity other = AUTHORITY.issue(CertificateSpec.node("n2"));
     assertDoesNotThrow(() -> handshake(node(NODE), node(other)));
-    Identity unrestricted =
+    TestIdentity unrestricted =
         AUTHORITY.issue(
-            new CertificateWish(
+            new CertificateSpec(
                 "CN=n3",
-                CertificateWish.node("n3").hosts(),
+                CertificateSpec.node("n3").hosts(),
                 Set.of(),
                 "RSA",
-                CertificateWish.node("n3").begins(),
-                CertificateWish.node("n3").ends()));
+                CertificateSpec.node("n3").begins(),
+                CertificateSpec.node("n3").ends()));
     assertDoesNotThrow(() -> handshake(node(NODE), node(unrestricted)));
     assertDoesNotThrow(() -> handshake(node(unrestricted), node(NODE)));
   }
 
   @Test
   void aClientCertificateIsNotAcceptedFromANode() throws GeneralSecurityException {
-    Identity client = AUTHORITY.issue(CertificateWish.client("admin").forHosts("127.0.0.1"));
+    TestIdentity client = AUTHORITY.issue(CertificateSpec.client("admin").forHosts("127.0.0.1"));
     try (LogLines log = new LogLines(PeerTrust.class)) {
       SSLContext node = node(NODE);
       assertThrows(SSLException.class, () -> handshake(node, AUTHORITY.context(client)));
@@ -66,25 +66,25 @@ final class PeerTrustTest {
 
   @Test
   void aServerCertificateIsNotAcceptedFromANode() {
-    Identity server = AUTHORITY.issue(CertificateWish.server());
+    TestIdentity server = AUTHORITY.issue(CertificateSpec.server());
     assertThrows(SSLException.class, () -> handshake(AUTHORITY.context(server), node(NODE)));
   }
 
   @Test
   void certificatesOfOtherAuthoritiesAreRefused() {
-    Identity stranger = OTHER.issue(CertificateWish.node("n1"));
+    TestIdentity stranger = OTHER.issue(CertificateSpec.node("n1"));
     assertThrows(SSLException.class, () -> handshake(node(NODE), withKeys(stranger)));
     assertThrows(SSLException.class, () -> handshake(OTHER.context(stranger), node(NODE)));
   }
 
   /** Returns a context that sends this certificate and trusts the node. */
-  private static SSLContext withKeys(Identity own) {
+  private static SSLContext withKeys(TestIdentity own) {
     return AUTHORITY.context(own);
   }
 
   @Test
   void theCertificateMustNameTheHost() throws GeneralSecurityException {
-    SSLContext elsewhere = node(AUTHORITY.issue(CertificateWish.node("n2").forHosts("n2.example")));
+    SSLContext elsewhere = node(AUTHORITY.issue(CertificateSpec.node("n2").forHosts("n2.example")));
     assertThrows(SSLException.class, () -> handshake(elsewhere, node(NODE)));
     assertDoesNotThrow(() -> EngineHandshake.between(elsewhere, node(NODE), "n2.example", true));
     assertThrows(

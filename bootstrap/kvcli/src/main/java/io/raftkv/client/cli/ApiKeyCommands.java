@@ -38,7 +38,7 @@ final class ApiKeyCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         JsonNode keys = server.call("GET", KEYS, NOTHING).orFail().json();
         if (cli.json()) {
           cli.print(KeyCommands.fields("api_keys", keys, "count", keys.size()));
@@ -112,7 +112,7 @@ final class ApiKeyCommands {
       if (expiresIn != null) {
         fields.put("expires_in", expiresIn);
       }
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         JsonNode made = server.call("POST", KEYS, JsonText.of(fields)).orFail().json();
         if (cli.json()) {
           cli.out().println(made);
@@ -143,11 +143,11 @@ final class ApiKeyCommands {
     @Override
     public void run() {
       if (id.startsWith("rftkv_")) {
-        throw new CliFault(
-            CliFault.USAGE, "that is the key itself; give its ID, see kvcli apikey list");
+        throw new CliException(
+            CliException.USAGE, "that is the key itself; give its ID, see kvcli apikey list");
       }
-      try (ServerCalls server = cli.connect()) {
-        var _ = server.call("DELETE", KEYS + "/" + ServerCalls.escaped(id), NOTHING).orFail();
+      try (HttpTransport server = cli.connect()) {
+        var _ = server.call("DELETE", KEYS + "/" + HttpTransport.escaped(id), NOTHING).orFail();
       }
       if (cli.json()) {
         cli.print(KeyCommands.fields("id", id, "status", "success"));

@@ -38,9 +38,9 @@ final class BackupCommand implements Runnable {
   @Override
   public void run() {
     Backup backup;
-    try (ServerCalls server = cli.connect();
+    try (HttpTransport server = cli.connect();
         TaskProgress progress = cli.progress("Backup", TaskProgress.Unit.MEBIBYTES)) {
-      backup = new WholeFile(file, force).write(out -> received(server, out, progress));
+      backup = new AtomicFile(file, force).write(out -> received(server, out, progress));
     }
     if (cli.json()) {
       Map<String, Object> fields =
@@ -71,17 +71,18 @@ final class BackupCommand implements Runnable {
     }
   }
 
-  private static Backup received(ServerCalls server, FileChannel out, TaskProgress progress) {
+  private static Backup received(HttpTransport server, FileChannel out, TaskProgress progress) {
     Download download = new Download(out, progress);
-    HttpHeaders headers = server.download(ServerCalls.BACKUP, download).orFail().headers();
+    HttpHeaders headers = server.download(HttpTransport.BACKUP, download).orFail().headers();
     long length = headers.firstValueAsLong("Content-Length").orElse(-1);
     long revision = headers.firstValueAsLong("X-Raft-Revision").orElse(-1);
     if (revision < 0 || length < 0) {
-      throw new CliFault(CliFault.REFUSED, "the answer is not a backup; is this a RaftKV server?");
+      throw new CliException(
+          CliException.REFUSED, "the answer is not a backup; is this a RaftKV server?");
     }
     if (length != download.received()) {
-      throw new CliFault(
-          CliFault.UNREACHABLE,
+      throw new CliException(
+          CliException.UNREACHABLE,
           "only " + download.received() + " of " + length + " bytes arrived; try again");
     }
     boolean hasQuorum = !headers.firstValue("X-Raft-Quorum").orElse("true").equals("false");

@@ -36,7 +36,7 @@ final class BalanceCommand implements Runnable {
     ObjectNode result = JsonText.MAPPER.createObjectNode();
     ArrayNode all = result.putArray("moves");
     byte[] body = JsonText.of(drain == null ? Map.of() : Map.of("drain", drain));
-    try (ServerCalls server = cli.connect()) {
+    try (HttpTransport server = cli.connect()) {
       int idle = 0;
       while (idle < PATIENCE) {
         JsonNode answer =
@@ -69,14 +69,14 @@ final class BalanceCommand implements Runnable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    throw new CliFault(
-        CliFault.REFUSED,
+    throw new CliException(
+        CliException.REFUSED,
         "some shards still move or lack a leader; see kvcli shard list, and run this again");
   }
 
   private void tell(String line) {
     if (!cli.json()) {
-      cli.out().println(ShortText.printable(line));
+      cli.out().println(TerminalText.printable(line));
       cli.out().flush();
     }
   }

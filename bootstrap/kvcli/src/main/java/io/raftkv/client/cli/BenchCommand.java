@@ -74,7 +74,7 @@ final class BenchCommand implements Runnable {
   public void run() {
     BenchLoad.Plan plan = plan();
     BenchLoad.Result result;
-    try (ServerCalls server = cli.connect();
+    try (HttpTransport server = cli.connect();
         Interruption _ = Interruption.ofThisThread();
         TaskProgress progress =
             cli.progress(
@@ -97,8 +97,8 @@ final class BenchCommand implements Runnable {
     }
     Map<String, Long> errors = result.errors();
     if (!errors.isEmpty()) {
-      throw new CliFault(
-          CliFault.REFUSED,
+      throw new CliException(
+          CliException.REFUSED,
           errors.values().stream().mapToLong(Long::longValue).sum() + " requests failed");
     }
   }
@@ -130,7 +130,7 @@ final class BenchCommand implements Runnable {
     }
   }
 
-  private static CliFault usage(String text) {
-    return new CliFault(CliFault.USAGE, text);
+  private static CliException usage(String text) {
+    return new CliException(CliException.USAGE, text);
   }
 }

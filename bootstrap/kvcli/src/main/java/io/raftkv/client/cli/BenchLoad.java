@@ -33,7 +33,7 @@ final class BenchLoad {
   private static final long BATCH_BYTES = 512 << 10;
   private static final byte[] NOTHING = {};
 
-  private final ServerCalls server;
+  private final HttpTransport server;
   private final Plan plan;
   private final TaskProgress progress;
   private final byte[] value;
@@ -71,7 +71,7 @@ final class BenchLoad {
   record Result(
       Plan plan, Duration elapsed, Histogram reads, Histogram writes, Map<String, Long> errors) {}
 
-  BenchLoad(ServerCalls server, Plan plan, TaskProgress progress) {
+  BenchLoad(HttpTransport server, Plan plan, TaskProgress progress) {
     this.server = server;
     this.plan = plan;
     this.progress = progress;
@@ -84,7 +84,7 @@ final class BenchLoad {
   /**
    * Writes all keys, so that reads find them.
    *
-   * @throws CliFault if a write fails
+   * @throws CliException if a write fails
    */
   void fill() {
     String text = new String(value, StandardCharsets.US_ASCII);
@@ -95,13 +95,13 @@ final class BenchLoad {
   /**
    * Removes all keys.
    *
-   * @throws CliFault if a removal fails; the message says where keys may be left
+   * @throws CliException if a removal fails; the message says where keys may be left
    */
   void remove() {
     try {
       sendBatches(BATCH_KEYS, key -> KeyCommands.fields("op", "delete", "key", key));
-    } catch (CliFault fault) {
-      throw new CliFault(
+    } catch (CliException fault) {
+      throw new CliException(
           fault.exitCode(), fault.text() + "; keys may be left below " + plan.prefix());
     }
   }

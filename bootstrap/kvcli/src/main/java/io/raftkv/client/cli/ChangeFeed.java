@@ -15,10 +15,10 @@ interface ChangeFeed extends AutoCloseable {
    * Reads until the reader wants no more. After a lost connection, the feed continues without a gap
    * or a repeated change.
    *
-   * @throws CliFault if no server can be reached at first, or if a server refuses the watch
+   * @throws CliException if no server can be reached at first, or if a server refuses the watch
    * @throws InterruptedException if the user ends the watch
    */
-  void read(Wanted wanted, WatchStream.Reader reader) throws InterruptedException;
+  void read(Wanted wanted, SseWatch.Reader reader) throws InterruptedException;
 
   @Override
   void close();
@@ -28,8 +28,8 @@ interface ChangeFeed extends AutoCloseable {
    *
    * @param oldest the oldest revision that the server has; 0 if unknown
    */
-  static CliFault compacted(String message, long oldest) {
-    return new CompactedFault(
+  static CliException compacted(String message, long oldest) {
+    return new CompactedException(
         message + (oldest > 0 ? "; the oldest possible start is --start-revision " + oldest : ""));
   }
 }

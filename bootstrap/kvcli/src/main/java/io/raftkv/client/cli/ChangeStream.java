@@ -18,7 +18,7 @@ interface ChangeStream extends AutoCloseable {
   record Changes(ChangeStream stream, List<KeyState> keys, long next) implements Message {}
 
   /** The end of the stream. */
-  record Ended(ChangeStream stream, CliFault why) implements Message {}
+  record Ended(ChangeStream stream, CliException why) implements Message {}
 
   /** Lets the store send more, after {@link Changes} were handled. */
   void takeNext();

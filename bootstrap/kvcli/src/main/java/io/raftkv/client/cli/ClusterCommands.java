@@ -34,7 +34,7 @@ final class ClusterCommands {
   }
 
   private static JsonNode read(KvCli cli, String path) {
-    try (ServerCalls server = cli.connect()) {
+    try (HttpTransport server = cli.connect()) {
       return server.call("GET", path, NOTHING).orFail().json();
     }
   }
@@ -42,7 +42,7 @@ final class ClusterCommands {
   /** Sends a change to the server and returns the answer. */
   private static JsonNode change(KvCli cli, String path, Map<String, ?> fields) {
     byte[] body = fields.isEmpty() ? NOTHING : JsonText.of(fields);
-    try (ServerCalls server = cli.connect()) {
+    try (HttpTransport server = cli.connect()) {
       return server.call("POST", path, body).orFail().json();
     }
   }
@@ -104,8 +104,8 @@ final class ClusterCommands {
       JsonNode answer = read(cli, "/cluster/leader");
       String leader = answer.path("leader_id").asText();
       if (leader.isEmpty()) {
-        throw new CliFault(
-            CliFault.REFUSED,
+        throw new CliException(
+            CliException.REFUSED,
             "no leader is known to the server; see kvcli cluster nodes, and try again");
       }
       if (cli.json()) {
@@ -141,7 +141,7 @@ final class ClusterCommands {
     public void run() {
       JsonNode answer;
       JsonNode nodes;
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         answer = server.call("GET", "/cluster/leadership", NOTHING).orFail().json();
         nodes = server.call("GET", "/cluster/nodes", NOTHING).orFail().json().withArray("/nodes");
       }
@@ -203,7 +203,7 @@ final class ClusterCommands {
                   + ", since "
                   + alarm.path("since").asText()
                   + ")";
-          cli.out().println(ShortText.printable(text));
+          cli.out().println(TerminalText.printable(text));
         }
       }
     }

@@ -91,7 +91,7 @@ final class CopiedLeases implements AutoCloseable {
       for (long lease : from.leasesWithoutKeys(Set.copyOf(held.keySet()))) {
         brought += bring(lease) ? 1 : 0;
       }
-    } catch (CliFault fault) {
+    } catch (CliException fault) {
       problems.accept("Leases without keys were not all copied: " + fault.text());
     }
     return brought;
@@ -139,7 +139,7 @@ final class CopiedLeases implements AutoCloseable {
       while (!closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS)) {
         try {
           renewDue(source, target);
-        } catch (CliFault away) {
+        } catch (CliException away) {
           // The target counts no time in which it cannot be reached by anyone. Try again soon.
         }
       }
@@ -186,7 +186,7 @@ final class CopiedLeases implements AutoCloseable {
   private static Set<Long> living(LeaseSource source, Collection<Long> leases) {
     try {
       return source.living(leases);
-    } catch (CliFault away) {
+    } catch (CliException away) {
       return new HashSet<>(leases);
     }
   }

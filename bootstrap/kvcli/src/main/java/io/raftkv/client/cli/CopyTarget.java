@@ -6,8 +6,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store to which keys are copied. Calls block, and fail with a {@link CliFault}. If its exit
- * code is {@link CliFault#UNREACHABLE}, the same call may succeed later. Not thread-safe.
+ * The store to which keys are copied. Calls block, and fail with a {@link CliException}. If its
+ * exit code is {@link CliException#UNREACHABLE}, the same call may succeed later. Not thread-safe.
  */
 interface CopyTarget extends AutoCloseable {
   /** Returns the name of the store for messages. */

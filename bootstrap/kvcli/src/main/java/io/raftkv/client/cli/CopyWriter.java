@@ -61,9 +61,9 @@ final class CopyWriter {
         } else {
           leases.forget(keys);
         }
-      } catch (CliFault fault) {
+      } catch (CliException fault) {
         // Each step may be repeated, even if it was applied.
-        if (fault.exitCode() != CliFault.UNREACHABLE || signals.await(PAUSE)) {
+        if (fault.exitCode() != CliException.UNREACHABLE || signals.await(PAUSE)) {
           throw fault;
         }
         if (!told) {

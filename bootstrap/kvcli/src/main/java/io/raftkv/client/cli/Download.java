@@ -60,13 +60,13 @@ final class Download implements HttpResponse.BodyHandler<byte[]> {
   /**
    * Fails if the file could not be written.
    *
-   * @throws CliFault with the reason
+   * @throws CliException with the reason
    */
   void throwFileFault() {
     IOException cause = failure;
     if (cause != null) {
-      throw new CliFault(
-          CliFault.USAGE, "the file could not be written: " + FileFault.reason(cause));
+      throw new CliException(
+          CliException.USAGE, "the file could not be written: " + FileErrors.reason(cause));
     }
   }
 }

@@ -66,15 +66,15 @@ final class ElectCommand implements Callable<Integer> {
   public Integer call() {
     TimeToLive.check("--ttl", ttl, false);
     if (observe && !command.isEmpty()) {
-      throw new CliFault(CliFault.USAGE, "--observe takes no COMMAND");
+      throw new CliException(CliException.USAGE, "--observe takes no COMMAND");
     }
-    GuardedProcess process =
-        new GuardedProcess(cli, LockCommand.duration("--grace", grace), leavesRunning, true);
+    LockedProcess process =
+        new LockedProcess(cli, LockCommand.duration("--grace", grace), leavesRunning, true);
     try (StopSignals signals = StopSignals.catching()) {
       if (observe) {
         return signals.interrupting(() -> observe(signals));
       }
-      try (Contention contention = Contention.begin(cli, name, ttl)) {
+      try (LockSession contention = LockSession.begin(cli, name, ttl)) {
         while (true) {
           Integer exitCode = stand(contention, process, signals);
           if (exitCode != null) {
@@ -87,8 +87,8 @@ final class ElectCommand implements Callable<Integer> {
 
   /** Stands once. Returns the exit code, or null to stand again. No command runs then. */
   private @Nullable Integer stand(
-      Contention contention, GuardedProcess process, StopSignals signals) {
-    Contention.Holding holding = contention.acquire(value, null, signals);
+      LockSession contention, LockedProcess process, StopSignals signals) {
+    LockSession.Holding holding = contention.acquire(value, null, signals);
     StopSignals.Signal early = signals.arrived();
     if (early != null) {
       return early.exitCode();
@@ -99,7 +99,7 @@ final class ElectCommand implements Callable<Integer> {
     }
     print("leading", holding.token());
     if (!command.isEmpty()) {
-      GuardedProcess.Ended ended = process.run(command, name, contention, holding, signals);
+      LockedProcess.Ended ended = process.run(command, name, contention, holding, signals);
       print("stopped", holding.token());
       return ended.isLockLost() ? null : ended.exitCode();
     }
@@ -128,7 +128,7 @@ final class ElectCommand implements Callable<Integer> {
       Duration wait = server.timeout().dividedBy(2);
       while (true) {
         String query = seen < 0 ? "" : "?seen=" + seen + "&wait=" + wait.toMillis() + "ms";
-        Answer answer = server.attempt("GET", Contention.path(name) + query, NOTHING);
+        HttpReply answer = server.attempt("GET", LockSession.path(name) + query, NOTHING);
         StopSignals.Signal signal = signals.arrived();
         if (signal != null) {
           return signal.exitCode();

@@ -48,18 +48,19 @@ final class EtcdAccess {
    *
    * @param option the option that names the address
    * @param timeout the longest time to wait for an answer
-   * @throws CliFault if an option has a bad value, or if etcd refuses the user
+   * @throws CliException if an option has a bad value, or if etcd refuses the user
    */
   EtcdStore connect(KvCli cli, String option, String given, Duration timeout) {
     List<URI> addresses = ServerAddress.list(option, given, false, PORT);
     if (addresses.size() != 1) {
-      throw new CliFault(CliFault.USAGE, option + " takes the address of one member of etcd");
+      throw new CliException(
+          CliException.USAGE, option + " takes the address of one member of etcd");
     }
     URI address = addresses.getFirst();
     boolean tls = address.getScheme().equals("https");
     if (!tls && (caCert != null || cert != null || key != null)) {
-      throw new CliFault(
-          CliFault.USAGE,
+      throw new CliException(
+          CliException.USAGE,
           "the certificates for etcd need https:// in " + option + ", not " + given);
     }
     if (tls) {
@@ -77,9 +78,9 @@ final class EtcdAccess {
   private void checkFiles() {
     try {
       var _ = Tls.context(caCert, cert, key);
-    } catch (CliFault fault) {
+    } catch (CliException fault) {
       String text = fault.text().replaceAll("(^| )--(ca-cert|cert|key)\\b", "$1--etcd-$2");
-      throw new CliFault(fault.exitCode(), text);
+      throw new CliException(fault.exitCode(), text);
     }
   }
 }

@@ -42,7 +42,7 @@ final class EtcdConnection implements AutoCloseable {
   private final boolean ownsChannel;
   private final @Nullable Login login;
   private final Duration timeout;
-  private final EtcdFaults faults;
+  private final EtcdCallErrors faults;
   private final Metadata headers = new Metadata();
 
   /** A user of etcd. */
@@ -53,7 +53,7 @@ final class EtcdConnection implements AutoCloseable {
       boolean ownsChannel,
       @Nullable Login login,
       Duration timeout,
-      EtcdFaults faults) {
+      EtcdCallErrors faults) {
     this.channel = channel;
     this.ownsChannel = ownsChannel;
     this.login = login;
@@ -82,11 +82,11 @@ final class EtcdConnection implements AutoCloseable {
             .userAgent("kvcli")
             .build();
     EtcdConnection connection =
-        new EtcdConnection(channel, true, login, timeout, new EtcdFaults(address));
+        new EtcdConnection(channel, true, login, timeout, new EtcdCallErrors(address));
     try {
       connection.logIn();
       return connection;
-    } catch (CliFault fault) {
+    } catch (CliException fault) {
       connection.close();
       throw fault;
     }
@@ -107,8 +107,8 @@ final class EtcdConnection implements AutoCloseable {
     try {
       var _ = InetAddress.getByName(address.getHost());
     } catch (UnknownHostException e) {
-      throw new CliFault(
-          CliFault.UNREACHABLE,
+      throw new CliException(
+          CliException.UNREACHABLE,
           "could not reach etcd at " + address + "; no host of that name is known");
     }
   }
@@ -126,8 +126,8 @@ final class EtcdConnection implements AutoCloseable {
             new ByteArrayInputStream(Tls.read("--etcd-key", key)));
       }
     } catch (IOException e) {
-      throw new CliFault(
-          CliFault.USAGE, "a certificate for etcd could not be read: " + FileFault.reason(e));
+      throw new CliException(
+          CliException.USAGE, "a certificate for etcd could not be read: " + FileErrors.reason(e));
     }
     return tls.build();
   }
@@ -162,7 +162,7 @@ final class EtcdConnection implements AutoCloseable {
   /**
    * Calls etcd, and again after a new login if the token was too old.
    *
-   * @throws CliFault if etcd cannot be reached or refuses the call
+   * @throws CliException if etcd cannot be reached or refuses the call
    */
   <T> T call(Supplier<T> call) {
     try {
@@ -177,7 +177,7 @@ final class EtcdConnection implements AutoCloseable {
     try {
       return call.get();
     } catch (StatusRuntimeException fault) {
-      if (login == null || !EtcdFaults.isOldToken(fault.getStatus())) {
+      if (login == null || !EtcdCallErrors.isOldToken(fault.getStatus())) {
         throw fault;
       }
       logIn();
@@ -194,7 +194,7 @@ final class EtcdConnection implements AutoCloseable {
     return timeout;
   }
 
-  EtcdFaults faults() {
+  EtcdCallErrors faults() {
     return faults;
   }
 

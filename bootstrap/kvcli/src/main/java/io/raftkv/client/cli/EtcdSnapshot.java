@@ -3,7 +3,7 @@ package io.raftkv.client.cli;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkv.client.cli.bolt.BoltCursor;
-import io.raftkv.client.cli.bolt.BoltFile;
+import io.raftkv.client.cli.bolt.BoltReader;
 import io.raftkv.client.cli.bolt.DamagedFileException;
 import io.raftkv.protocol.etcd.KeyValue;
 import io.raftkv.protocol.etcd.Lease;
@@ -41,7 +41,7 @@ final class EtcdSnapshot implements CopySource {
 
   private final Path path;
   private final FileChannel file;
-  private final BoltFile database;
+  private final BoltReader database;
   private final long bytes;
   private final SnapshotLeases leases;
 
@@ -57,7 +57,7 @@ final class EtcdSnapshot implements CopySource {
           "it has no checksum at its end: it was cut off, or it was copied from the data folder of"
               + " etcd");
     }
-    this.database = new BoltFile(file, bytes);
+    this.database = new BoltReader(file, bytes);
     verify(progress);
     this.leases = new SnapshotLeases(readLeases(database));
   }
@@ -65,24 +65,25 @@ final class EtcdSnapshot implements CopySource {
   /**
    * Opens the file and checks all of it.
    *
-   * @throws CliFault if the file is damaged, or is not a snapshot of etcd
+   * @throws CliException if the file is damaged, or is not a snapshot of etcd
    */
   static EtcdSnapshot open(KvCli cli, Path path) {
     if (Files.isDirectory(path)) {
-      throw new CliFault(CliFault.USAGE, path + " is a folder; name a file in it");
+      throw new CliException(CliException.USAGE, path + " is a folder; name a file in it");
     }
     FileChannel file;
     try {
       file = SeekableInput.open(path, cli.in());
     } catch (IOException e) {
-      throw new CliFault(CliFault.USAGE, path + " could not be read: " + FileFault.reason(e));
+      throw new CliException(
+          CliException.USAGE, path + " could not be read: " + FileErrors.reason(e));
     }
     try (TaskProgress progress = cli.progress("Check", TaskProgress.Unit.MEBIBYTES)) {
       return new EtcdSnapshot(path, file, progress);
     } catch (IOException e) {
       closeQuietly(file);
       throw fault(path, e);
-    } catch (CliFault fault) {
+    } catch (CliException fault) {
       closeQuietly(file);
       throw fault;
     }
@@ -96,19 +97,20 @@ final class EtcdSnapshot implements CopySource {
     }
   }
 
-  private static CliFault fault(Path path, IOException why) {
+  private static CliException fault(Path path, IOException why) {
     return why instanceof DamagedFileException
         ? fault(path, String.valueOf(why.getMessage()))
-        : new CliFault(CliFault.USAGE, path + " could not be read: " + FileFault.reason(why));
+        : new CliException(
+            CliException.USAGE, path + " could not be read: " + FileErrors.reason(why));
   }
 
-  private static CliFault fault(Path path, String why) {
-    return new CliFault(
-        CliFault.USAGE,
+  private static CliException fault(Path path, String why) {
+    return new CliException(
+        CliException.USAGE,
         path + " cannot be imported: " + why + "; take a new one with etcdctl snapshot save");
   }
 
-  private CliFault fault(String why) {
+  private CliException fault(String why) {
     return fault(path, why);
   }
 
@@ -137,7 +139,7 @@ final class EtcdSnapshot implements CopySource {
     }
   }
 
-  private static Map<Long, Long> readLeases(BoltFile database) throws IOException {
+  private static Map<Long, Long> readLeases(BoltReader database) throws IOException {
     Map<Long, Long> leases = new HashMap<>();
     BoltCursor found = database.backwards("lease");
     for (var each = next(found); each != null; each = next(found)) {

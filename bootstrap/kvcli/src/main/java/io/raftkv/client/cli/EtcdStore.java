@@ -192,7 +192,7 @@ final class EtcdStore implements LiveSource, CopyTarget {
     }
     return connection.call(
         () -> {
-          EtcdAnswers<LeaseTimeToLiveResponse> answers = new EtcdAnswers<>(leases.size());
+          EtcdPendingCalls<LeaseTimeToLiveResponse> answers = new EtcdPendingCalls<>(leases.size());
           LeaseGrpc.LeaseStub stub = connection.stub(LeaseGrpc::newStub);
           leases.forEach(lease -> stub.leaseTimeToLive(question(lease), answers));
           return answers.await(connection.timeout()).stream()
@@ -257,10 +257,10 @@ final class EtcdStore implements LiveSource, CopyTarget {
     return String.valueOf(fault.getStatus().getDescription()).contains(words);
   }
 
-  private CliFault tooLarge(StatusRuntimeException fault, List<KeyState> keys) {
+  private CliException tooLarge(StatusRuntimeException fault, List<KeyState> keys) {
     KeyState largest = keys.stream().max(Comparator.comparingLong(KeyState::bytes)).orElseThrow();
-    return new CliFault(
-        CliFault.REFUSED,
+    return new CliException(
+        CliException.REFUSED,
         connection.faults().of(fault.getStatus()).text()
             + "; the key "
             + largest.name()
@@ -317,7 +317,7 @@ final class EtcdStore implements LiveSource, CopyTarget {
     }
     return connection.call(
         () -> {
-          EtcdAnswers<LeaseKeepAliveResponse> answers = new EtcdAnswers<>(leases.size());
+          EtcdPendingCalls<LeaseKeepAliveResponse> answers = new EtcdPendingCalls<>(leases.size());
           StreamObserver<LeaseKeepAliveRequest> requests =
               connection.stub(LeaseGrpc::newStub).leaseKeepAlive(answers);
           leases.forEach(

@@ -23,10 +23,10 @@ final class EtcdWatch implements ClientResponseObserver<WatchRequest, WatchRespo
   private static final int WAITING_MAX = 16;
 
   private final Consumer<Object> events;
-  private final EtcdFaults faults;
+  private final EtcdCallErrors faults;
   private @Nullable ClientCallStreamObserver<WatchRequest> stream;
 
-  EtcdWatch(Consumer<Object> events, EtcdFaults faults) {
+  EtcdWatch(Consumer<Object> events, EtcdCallErrors faults) {
     this.events = events;
     this.faults = faults;
   }

@@ -72,14 +72,14 @@ final class ExportCommand implements Runnable {
   public void run() {
     if (running != null) {
       if (named != null || force) {
-        throw new CliFault(CliFault.USAGE, "FILE and --force do not go with " + TO);
+        throw new CliException(CliException.USAGE, "FILE and --force do not go with " + TO);
       }
       exportStore(running);
     } else if (noFollow || etcd.isGiven()) {
-      throw new CliFault(CliFault.USAGE, "--no-follow and --etcd-… go with " + TO + " URL");
+      throw new CliException(CliException.USAGE, "--no-follow and --etcd-… go with " + TO + " URL");
     } else if (named == null) {
-      throw new CliFault(
-          CliFault.USAGE, "name the FILE to write, or a running etcd with " + TO + " URL");
+      throw new CliException(
+          CliException.USAGE, "name the FILE to write, or a running etcd with " + TO + " URL");
     } else {
       file = named;
       exportFile();
@@ -89,7 +89,7 @@ final class ExportCommand implements Runnable {
   private void exportStore(String address) {
     try (RaftKvStore from = new RaftKvStore(cli::connect);
         EtcdStore to = etcd.connect(cli, TO, address, from.timeout())) {
-      StoreCopy.live(cli, from, to, prefix, StoreCopy.Preparation.NONE, !noFollow);
+      Mirror.live(cli, from, to, prefix, Mirror.Preparation.NONE, !noFollow);
     }
   }
 
@@ -118,17 +118,17 @@ final class ExportCommand implements Runnable {
   }
 
   private Exported export() {
-    try (ServerCalls server = cli.connect();
+    try (HttpTransport server = cli.connect();
         TaskProgress progress = cli.progress("Export", TaskProgress.Unit.KEYS)) {
       if (file.equals("-")) {
         return new Run(server, progress, cli.out()).keys();
       }
-      return new WholeFile(Path.of(file), force)
+      return new AtomicFile(Path.of(file), force)
           .write(channel -> writeTo(channel, server, progress));
     }
   }
 
-  private Exported writeTo(FileChannel channel, ServerCalls server, TaskProgress progress)
+  private Exported writeTo(FileChannel channel, HttpTransport server, TaskProgress progress)
       throws IOException {
     OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
     try {
@@ -144,25 +144,25 @@ final class ExportCommand implements Runnable {
    * One export. It reads the initial keys of a watch, which the server sends as of one revision.
    */
   private final class Run {
-    private final ServerCalls server;
+    private final HttpTransport server;
     private final TaskProgress progress;
     private final OutputStream out;
     private long written;
     private long revision;
 
-    Run(ServerCalls server, TaskProgress progress, OutputStream out) {
+    Run(HttpTransport server, TaskProgress progress, OutputStream out) {
       this.server = server;
       this.progress = progress;
       this.out = out;
     }
 
     Exported keys() {
-      String target = "/watch?send_initial_value=true&prefix=" + ServerCalls.escaped(prefix);
+      String target = "/watch?send_initial_value=true&prefix=" + HttpTransport.escaped(prefix);
       try {
-        new WatchStream(server, target, false, this::take, cli::hint).run();
+        new SseWatch(server, target, false, this::take, cli::hint).run();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new CliFault(CliFault.REFUSED, "interrupted; nothing was exported");
+        throw new CliException(CliException.REFUSED, "interrupted; nothing was exported");
       }
       return new Exported(written, revision);
     }

@@ -48,8 +48,8 @@ final class FileImport implements ImportCheck.Keys {
     forEach(_ -> keys++);
     this.lines = line;
     if (skip > lines) {
-      throw new CliFault(
-          CliFault.USAGE, file + " has " + lines + " lines, fewer than --skip " + skip);
+      throw new CliException(
+          CliException.USAGE, file + " has " + lines + " lines, fewer than --skip " + skip);
     }
   }
 
@@ -78,8 +78,8 @@ final class FileImport implements ImportCheck.Keys {
         },
         this::howToContinue);
     if (line != lines) {
-      throw new CliFault(
-          CliFault.REFUSED,
+      throw new CliException(
+          CliException.REFUSED,
           "%s changed during the import, from %d to %d lines; %d keys were written; import it again once it is complete"
               .formatted(file, lines, line, written));
     }
@@ -90,9 +90,9 @@ final class FileImport implements ImportCheck.Keys {
   private void send(RaftKvStore to) {
     try {
       var _ = to.write(queued); // these keys have no leases
-    } catch (CliFault fault) {
-      int code = fault instanceof RaftKvStore.Busy ? CliFault.REFUSED : fault.exitCode();
-      throw new CliFault(code, fault.text() + howToContinue());
+    } catch (CliException fault) {
+      int code = fault instanceof RaftKvStore.Busy ? CliException.REFUSED : fault.exitCode();
+      throw new CliException(code, fault.text() + howToContinue());
     }
     written += queued.size();
     queued.clear();
@@ -127,12 +127,12 @@ final class FileImport implements ImportCheck.Keys {
         }
       }
     } catch (KeyRecord.BadLine e) {
-      throw new CliFault(
-          CliFault.USAGE,
+      throw new CliException(
+          CliException.USAGE,
           "line %d of %s: %s".formatted(line, file, e.getMessage()) + consequence.get());
     } catch (CharacterCodingException e) {
-      throw new CliFault(
-          CliFault.USAGE,
+      throw new CliException(
+          CliException.USAGE,
           "%s is not UTF-8 text after line %d".formatted(file, line) + consequence.get());
     } catch (IOException e) {
       throw unreadable(file, e, consequence.get());
@@ -147,12 +147,12 @@ final class FileImport implements ImportCheck.Keys {
     return mark == 0xfeff || mark == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
   }
 
-  static CliFault unreadable(Path file, IOException why) {
+  static CliException unreadable(Path file, IOException why) {
     return unreadable(file, why, NOTHING_WRITTEN);
   }
 
-  private static CliFault unreadable(Path file, IOException why, String consequence) {
-    return new CliFault(
-        CliFault.USAGE, file + " could not be read: " + FileFault.reason(why) + consequence);
+  private static CliException unreadable(Path file, IOException why, String consequence) {
+    return new CliException(
+        CliException.USAGE, file + " could not be read: " + FileErrors.reason(why) + consequence);
   }
 }

@@ -54,17 +54,17 @@ final class GetCommand implements Runnable {
   @Override
   public void run() {
     if (revision < 0) {
-      throw new CliFault(CliFault.USAGE, "--revision is a positive number");
+      throw new CliException(CliException.USAGE, "--revision is a positive number");
     }
     if (raw && details) {
-      throw new CliFault(CliFault.USAGE, "give one of --raw and --details");
+      throw new CliException(CliException.USAGE, "give one of --raw and --details");
     }
     List<String> missing = new ArrayList<>();
-    try (KeyServer server = cli.keys()) {
+    try (KvTransport server = cli.keys()) {
       for (String key : keys) {
-        KeyServer.Found found = server.get(key, stale, revision);
+        KvTransport.Found found = server.get(key, stale, revision);
         if (found == null) {
-          missing.add(ShortText.printable(key));
+          missing.add(TerminalText.printable(key));
         } else {
           print(key, found);
         }
@@ -72,13 +72,13 @@ final class GetCommand implements Runnable {
     }
     if (!missing.isEmpty()) {
       cli.out().flush();
-      throw new CliFault(
-          CliFault.REFUSED,
+      throw new CliException(
+          CliException.REFUSED,
           keys.size() == 1 ? "key not found" : "keys not found: " + String.join(", ", missing));
     }
   }
 
-  private void print(String key, KeyServer.Found found) {
+  private void print(String key, KvTransport.Found found) {
     byte[] value = found.value().toByteArray();
     if (cli.json()) {
       printJson(key, found, value);
@@ -88,12 +88,12 @@ final class GetCommand implements Runnable {
       cli.out().println("Version " + found.version() + ", revision " + found.revision() + ":");
     }
     cli.out().write(value, 0, value.length);
-    if (!raw && (cli.isForReading() || ShortText.isText(value))) {
+    if (!raw && (cli.isForReading() || TerminalText.isText(value))) {
       cli.out().println();
     }
   }
 
-  private void printJson(String key, KeyServer.Found found, byte[] value) {
+  private void printJson(String key, KvTransport.Found found, byte[] value) {
     Map<String, Object> fields = KeyCommands.fields("key", key, "size", value.length);
     addValue(fields, value);
     if (details) {
@@ -105,7 +105,7 @@ final class GetCommand implements Runnable {
 
   /** Adds the value to the fields, as text if it is UTF-8. */
   static void addValue(Map<String, Object> fields, byte[] value) {
-    String text = ShortText.utf8(value);
+    String text = TerminalText.utf8(value);
     if (text == null) {
       fields.put("value_base64", Base64.getEncoder().encodeToString(value));
     } else {

@@ -23,7 +23,7 @@ final class GrpcChanges implements ChangeFeed {
   private static final Duration WAIT_MAX = Duration.ofHours(1); // then the loop waits again
 
   private final RaftKvClient client;
-  private final GrpcFaults faults;
+  private final GrpcErrors faults;
   private final Duration beginTimeout;
 
   /**
@@ -31,14 +31,14 @@ final class GrpcChanges implements ChangeFeed {
    *
    * @param beginTimeout the longest time to wait for the watch to begin
    */
-  GrpcChanges(RaftKvClient client, GrpcFaults faults, Duration beginTimeout) {
+  GrpcChanges(RaftKvClient client, GrpcErrors faults, Duration beginTimeout) {
     this.client = client;
     this.faults = faults;
     this.beginTimeout = beginTimeout;
   }
 
   @Override
-  public void read(Wanted wanted, WatchStream.Reader reader) throws InterruptedException {
+  public void read(Wanted wanted, SseWatch.Reader reader) throws InterruptedException {
     try (WatchCursor watch = client.watch(query(wanted))) {
       Optional<WatchSignal> signal = watch.next(beginTimeout); // the client itself never gives up
       if (signal.isEmpty()) {
@@ -82,8 +82,8 @@ final class GrpcChanges implements ChangeFeed {
         return type;
       }
     }
-    throw new CliFault(
-        CliFault.REFUSED, "operations is a list, by commas, of put, delete, expire, ttl");
+    throw new CliException(
+        CliException.REFUSED, "operations is a list, by commas, of put, delete, expire, ttl");
   }
 
   private static String word(WatchEvent.Type type) {
@@ -91,7 +91,7 @@ final class GrpcChanges implements ChangeFeed {
   }
 
   /** Passes the events of a signal to the reader. Returns false if the reader wants no more. */
-  private static boolean passOn(WatchSignal signal, WatchStream.Reader reader) {
+  private static boolean passOn(WatchSignal signal, SseWatch.Reader reader) {
     switch (signal) {
       case WatchSignal.Initial initial -> {
         JsonNode position = JsonText.MAPPER.valueToTree(Map.of("revision", initial.revision()));
@@ -127,7 +127,7 @@ final class GrpcChanges implements ChangeFeed {
     return true;
   }
 
-  private static boolean passOn(WatchStream.Reader reader, Map<String, ?> fields) {
+  private static boolean passOn(SseWatch.Reader reader, Map<String, ?> fields) {
     return reader.take(EVENT, JsonText.MAPPER.valueToTree(fields));
   }
 
@@ -135,7 +135,7 @@ final class GrpcChanges implements ChangeFeed {
     Map<String, Object> fields = new LinkedHashMap<>();
     fields.put("key", entry.key().utf8());
     byte[] value = entry.value().toByteArray();
-    String text = ShortText.utf8(value);
+    String text = TerminalText.utf8(value);
     if (text == null) {
       fields.put("value_base64", Base64.getEncoder().encodeToString(value));
     } else {

@@ -20,14 +20,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Access to keys over gRPC. */
-final class GrpcKeys implements KeyServer {
+final class GrpcKeys implements KvTransport {
   private static final int PAGE = 1_000;
 
   private final RaftKvClient client;
-  private final GrpcFaults faults;
+  private final GrpcErrors faults;
 
   /** Creates access through a client, which {@link #close} closes as well. */
-  GrpcKeys(RaftKvClient client, GrpcFaults faults) {
+  GrpcKeys(RaftKvClient client, GrpcErrors faults) {
     this.client = client;
     this.faults = faults;
   }
@@ -44,8 +44,8 @@ final class GrpcKeys implements KeyServer {
     return call(() -> client.get(key)).orElseThrow(GrpcKeys::notFound);
   }
 
-  private static CliFault notFound() {
-    return new CliFault(CliFault.REFUSED, "key not found");
+  private static CliException notFound() {
+    return new CliException(CliException.REFUSED, "key not found");
   }
 
   @Override
@@ -69,8 +69,8 @@ final class GrpcKeys implements KeyServer {
   public void put(String key, byte[] value, @Nullable String ttl, @Nullable String lease) {
     if (lease != null
         && (ttl != null || !lease.matches("0*[0-9a-fA-F]{1,15}|[0-7][0-9a-fA-F]{15}"))) {
-      throw new CliFault(
-          CliFault.USAGE,
+      throw new CliException(
+          CliException.USAGE,
           "over gRPC, --lease is the id from kvcli lease grant, and does not go with --ttl");
     }
     ByteSequence name = ByteSequence.utf8(key);
@@ -122,12 +122,12 @@ final class GrpcKeys implements KeyServer {
   @Override
   public long compareAndSwap(String key, long expected, String value) {
     if (expected < 0) {
-      throw new CliFault(CliFault.USAGE, "VERSION is 0 or more, not " + expected);
+      throw new CliException(CliException.USAGE, "VERSION is 0 or more, not " + expected);
     }
     Precondition condition = expected == 0 ? Precondition.absent() : Precondition.version(expected);
     return switch (call(() -> client.putIf(key, value, condition))) {
       case Conditional.Applied<Written>(Written written) -> written.version();
-      case Conditional.NotMet<Written>(long current, long _) -> throw KeyServer.mismatch(current);
+      case Conditional.NotMet<Written>(long current, long _) -> throw KvTransport.mismatch(current);
     };
   }
 

@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 
 /** A feed of changes over HTTP, which arrive as server-sent events. */
 final class HttpChanges implements ChangeFeed {
-  private final ServerCalls server;
+  private final HttpTransport server;
   private final Consumer<String> hint;
 
   /**
@@ -12,21 +12,21 @@ final class HttpChanges implements ChangeFeed {
    *
    * @param hint prints a message when a connection is lost
    */
-  HttpChanges(ServerCalls server, Consumer<String> hint) {
+  HttpChanges(HttpTransport server, Consumer<String> hint) {
     this.server = server;
     this.hint = hint;
   }
 
   @Override
-  public void read(Wanted wanted, WatchStream.Reader reader) throws InterruptedException {
+  public void read(Wanted wanted, SseWatch.Reader reader) throws InterruptedException {
     String target =
         "/watch?prefix="
-            + ServerCalls.escaped(wanted.prefix())
+            + HttpTransport.escaped(wanted.prefix())
             + "&operations="
-            + ServerCalls.escaped(wanted.operations())
+            + HttpTransport.escaped(wanted.operations())
             + (wanted.startRevision() > 0 ? "&start_revision=" + wanted.startRevision() : "")
             + (wanted.initial() ? "&send_initial_value=true" : "");
-    new WatchStream(server, target, true, reader, hint).run();
+    new SseWatch(server, target, true, reader, hint).run();
   }
 
   @Override

@@ -11,20 +11,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Access to keys over HTTP. */
-final class HttpKeys implements KeyServer {
+final class HttpKeys implements KvTransport {
   private static final byte[] NOTHING = {};
   private static final int METHOD_NOT_ALLOWED = 405;
   private static final int CONFLICT = 409;
   private static final String STALE = "consistency=stale";
 
-  private final ServerCalls server;
+  private final HttpTransport server;
 
-  HttpKeys(ServerCalls server) {
+  HttpKeys(HttpTransport server) {
     this.server = server;
   }
 
   static String path(String key) {
-    return "/keys/" + ServerCalls.escaped(key);
+    return "/keys/" + HttpTransport.escaped(key);
   }
 
   @Override
@@ -37,7 +37,7 @@ final class HttpKeys implements KeyServer {
       parameters.add("revision=" + revision);
     }
     String query = parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
-    Answer answer = server.call("GET", path(key) + query, NOTHING);
+    HttpReply answer = server.call("GET", path(key) + query, NOTHING);
     if (answer.status() == 404 && answer.json().path("code").asText().equals("key_not_found")) {
       return null;
     }
@@ -53,10 +53,10 @@ final class HttpKeys implements KeyServer {
   public void put(String key, byte[] value, @Nullable String ttl, @Nullable String lease) {
     List<String> parameters = new ArrayList<>();
     if (ttl != null) {
-      parameters.add("ttl=" + ServerCalls.escaped(ttl));
+      parameters.add("ttl=" + HttpTransport.escaped(ttl));
     }
     if (lease != null) {
-      parameters.add("lease=" + ServerCalls.escaped(lease));
+      parameters.add("lease=" + HttpTransport.escaped(lease));
     }
     String query = parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
     var _ = server.call("PUT", path(key) + query, value).orFail();
@@ -70,11 +70,11 @@ final class HttpKeys implements KeyServer {
   @Override
   public DeletedRange deletePrefix(String prefix) {
     String target =
-        "/keys?prefix=" + ServerCalls.escaped(prefix) + (prefix.isEmpty() ? "&all=true" : "");
-    Answer answer = server.call("DELETE", target, NOTHING);
+        "/keys?prefix=" + HttpTransport.escaped(prefix) + (prefix.isEmpty() ? "&all=true" : "");
+    HttpReply answer = server.call("DELETE", target, NOTHING);
     if (answer.status() == METHOD_NOT_ALLOWED) {
-      throw new CliFault(
-          CliFault.REFUSED,
+      throw new CliException(
+          CliException.REFUSED,
           "the server cannot delete by prefix, which needs RaftKV 1.0.0 or newer; nothing was"
               + " deleted");
     }
@@ -99,10 +99,10 @@ final class HttpKeys implements KeyServer {
           "/keys?limit="
               + wanted
               + "&prefix="
-              + ServerCalls.escaped(prefix)
+              + HttpTransport.escaped(prefix)
               + "&cursor="
               + cursor
-              + (delimiter.isEmpty() ? "" : "&delimiter=" + ServerCalls.escaped(delimiter))
+              + (delimiter.isEmpty() ? "" : "&delimiter=" + HttpTransport.escaped(delimiter))
               + (stale ? "&" + STALE : "")
               + (values ? "&values=true" : "");
       JsonNode page = server.call("GET", target, NOTHING).orFail().json();
@@ -125,9 +125,9 @@ final class HttpKeys implements KeyServer {
   @Override
   public long compareAndSwap(String key, long expected, String value) {
     byte[] body = JsonText.of(KeyCommands.fields("expected_version", expected, "new_value", value));
-    Answer answer = server.call("POST", path(key) + "/cas", body);
+    HttpReply answer = server.call("POST", path(key) + "/cas", body);
     if (answer.status() == CONFLICT) {
-      throw KeyServer.mismatch(answer.json().path("current_version").asLong());
+      throw KvTransport.mismatch(answer.json().path("current_version").asLong());
     }
     return answer.orFail().json().path("version").asLong();
   }
@@ -139,11 +139,11 @@ final class HttpKeys implements KeyServer {
 
   @Override
   public TimeLeft setTimeToLive(String key, String ttl) {
-    String target = path(key) + "/ttl?ttl=" + ServerCalls.escaped(ttl);
+    String target = path(key) + "/ttl?ttl=" + HttpTransport.escaped(ttl);
     return left(server.call("PUT", target, NOTHING));
   }
 
-  private static TimeLeft left(Answer answer) {
+  private static TimeLeft left(HttpReply answer) {
     JsonNode json = answer.orFail().json();
     Map<String, ?> fields =
         JsonText.MAPPER.convertValue(

@@ -47,7 +47,7 @@ final class ImportCheck {
    *
    * @param prefix the text with which all keys begin
    * @param deletes whether the server's other keys with the prefix will be deleted first
-   * @throws CliFault if the server would refuse a key, or has no room for all
+   * @throws CliException if the server would refuse a key, or has no room for all
    */
   long run(Keys source, String prefix, boolean deletes) {
     Memory most = new Memory();
@@ -57,8 +57,8 @@ final class ImportCheck {
           most.add(key);
         });
     if (refused > 0) {
-      throw new CliFault(
-          CliFault.REFUSED,
+      throw new CliException(
+          CliException.REFUSED,
           refused == 1
               ? objections.getFirst() + "; nothing was written"
               : "the server refuses %d keys; nothing was written\n  %s%s"
@@ -70,7 +70,7 @@ final class ImportCheck {
     String shortage =
         most.shortage() == null ? null : exactMemory(source, prefix, deletes).shortage();
     if (shortage != null) {
-      throw new CliFault(CliFault.REFUSED, shortage + "; nothing was written");
+      throw new CliException(CliException.REFUSED, shortage + "; nothing was written");
     }
     return keys;
   }

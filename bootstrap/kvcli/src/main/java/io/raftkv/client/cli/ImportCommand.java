@@ -99,13 +99,13 @@ final class ImportCommand implements Runnable {
       refuseIf(noFollow || etcd.isGiven(), "--no-follow and --etcd-… do not", FROM_FILE);
       importSnapshot(snapshot);
     } else if (!prefix.isEmpty() || noFollow || etcd.isGiven()) {
-      throw new CliFault(
-          CliFault.USAGE, "--prefix, --no-follow and --etcd-… go with " + FROM + " URL");
+      throw new CliException(
+          CliException.USAGE, "--prefix, --no-follow and --etcd-… go with " + FROM + " URL");
     } else if (delete) {
-      throw new CliFault(CliFault.USAGE, "--delete goes with " + FROM + " or " + FROM_FILE);
+      throw new CliException(CliException.USAGE, "--delete goes with " + FROM + " or " + FROM_FILE);
     } else if (named == null) {
-      throw new CliFault(
-          CliFault.USAGE, "name the FILE to import, or a running etcd with --from-etcd URL");
+      throw new CliException(
+          CliException.USAGE, "name the FILE to import, or a running etcd with --from-etcd URL");
     } else {
       importFile(named);
     }
@@ -113,7 +113,7 @@ final class ImportCommand implements Runnable {
 
   private static void refuseIf(boolean given, String what, String option) {
     if (given) {
-      throw new CliFault(CliFault.USAGE, what + " go with " + option);
+      throw new CliException(CliException.USAGE, what + " go with " + option);
     }
   }
 
@@ -124,7 +124,7 @@ final class ImportCommand implements Runnable {
       if (dryRun) {
         tryOut(steps, to, "source", address);
       } else {
-        StoreCopy.live(cli, from, to, prefix, steps, !noFollow);
+        Mirror.live(cli, from, to, prefix, steps, !noFollow);
       }
     }
   }
@@ -134,7 +134,7 @@ final class ImportCommand implements Runnable {
         RaftKvStore to = new RaftKvStore(cli::connect)) {
       StoreImport steps = new StoreImport(from, to, prefix, delete, ignoreQuota);
       if (!dryRun) {
-        StoreCopy.Copied copied = StoreCopy.once(cli, from, to, prefix, steps);
+        Mirror.Copied copied = Mirror.once(cli, from, to, prefix, steps);
         if (cli.json()) {
           report("file", path.toString(), copied.keys(), copied.deleted());
         }
@@ -175,7 +175,7 @@ final class ImportCommand implements Runnable {
 
   private void importFile(Path file) {
     if (skip < 0) {
-      throw new CliFault(CliFault.USAGE, "--skip must be a number of lines, not " + skip);
+      throw new CliException(CliException.USAGE, "--skip must be a number of lines, not " + skip);
     }
     try (FileChannel input = SeekableInput.open(file, cli.in())) {
       report("file", file.toString(), importLines(new FileImport(file, input, skip)), 0);
@@ -209,8 +209,8 @@ final class ImportCommand implements Runnable {
     try {
       var _ = to.limits();
       return true;
-    } catch (CliFault fault) {
-      if (fault.exitCode() != CliFault.UNREACHABLE) {
+    } catch (CliException fault) {
+      if (fault.exitCode() != CliException.UNREACHABLE) {
         throw fault;
       }
       cli.hint("Only the file is checked, not the limits of the server: " + fault.text());

@@ -74,7 +74,7 @@ record ImportLimits(
 
   /** Asks the server, and writes nothing. */
   static ImportLimits of(RaftKvStore server) {
-    Answer answer = server.call("GET", "/import", NOTHING);
+    HttpReply answer = server.call("GET", "/import", NOTHING);
     if (answer.status() == 404) {
       return ofOlder(server);
     }
@@ -95,7 +95,7 @@ record ImportLimits(
 
   private static Quota quota(String name, JsonNode json, String usedField) {
     return new Quota(
-        ShortText.printable(name),
+        TerminalText.printable(name),
         json.path("quota_bytes").asLong(),
         json.path(usedField).asLong(),
         Ranges.of(json.path("ranges")));
@@ -130,9 +130,9 @@ record ImportLimits(
   }
 
   /** Sends ever larger requests until an answer names the limit. */
-  private static int limit(IntFunction<Answer> request, int usual, int most) {
+  private static int limit(IntFunction<HttpReply> request, int usual, int most) {
     for (int size : new int[] {usual + 1, Math.min(8 * usual, most), most}) {
-      Answer answer = request.apply(size);
+      HttpReply answer = request.apply(size);
       if (answer.status() == 401 || (answer.status() == 403 && usual == REQUEST_BYTES)) {
         var _ = answer.orFail(); // the caller may write nothing
       }

@@ -44,7 +44,7 @@ final class KeepTogetherCommand implements Runnable {
   public void run() {
     boolean hasTerms = quota != null || ownShard;
     if (remove && hasTerms) {
-      throw new CliFault(CliFault.USAGE, "--remove takes neither --quota nor --own-shard");
+      throw new CliException(CliException.USAGE, "--remove takes neither --quota nor --own-shard");
     }
     if (remove) {
       ShardCommands.print(
@@ -73,8 +73,8 @@ final class KeepTogetherCommand implements Runnable {
   private static long bytes(String text) {
     Matcher size = SIZE.matcher(text);
     if (!size.matches()) {
-      throw new CliFault(
-          CliFault.USAGE,
+      throw new CliException(
+          CliException.USAGE,
           "--quota takes a number of bytes, or a size such as 512KiB, 64MiB or 2GiB");
     }
     return size.group(1) != null

@@ -64,7 +64,7 @@ final class KeyCommands {
     public void run() {
       TimeToLive.check("--ttl", ttl, false);
       byte[] bytes = bytes();
-      try (KeyServer server = cli.keys()) {
+      try (KvTransport server = cli.keys()) {
         server.put(key, bytes, ttl, lease);
       }
       if (cli.json()) {
@@ -76,7 +76,7 @@ final class KeyCommands {
 
     private byte[] bytes() {
       if ((value == null) == (file == null)) {
-        throw new CliFault(CliFault.USAGE, "give one of VALUE and --file");
+        throw new CliException(CliException.USAGE, "give one of VALUE and --file");
       }
       try {
         if (file != null) {
@@ -87,9 +87,9 @@ final class KeyCommands {
             : String.valueOf(value).getBytes(StandardCharsets.UTF_8);
       } catch (IOException e) {
         String where = file == null ? "standard input" : file.toString();
-        throw new CliFault(
-            CliFault.USAGE,
-            "the value could not be read from " + where + ": " + FileFault.reason(e));
+        throw new CliException(
+            CliException.USAGE,
+            "the value could not be read from " + where + ": " + FileErrors.reason(e));
       }
     }
   }
@@ -125,7 +125,8 @@ final class KeyCommands {
     public void run() {
       String begin = prefix;
       if ((begin == null) == keys.isEmpty()) {
-        throw new CliFault(CliFault.USAGE, "give either KEY or --prefix; see kvcli delete --help");
+        throw new CliException(
+            CliException.USAGE, "give either KEY or --prefix; see kvcli delete --help");
       }
       if (begin == null) {
         deleteKeys();
@@ -136,11 +137,11 @@ final class KeyCommands {
 
     private void deletePrefix(String begin) {
       if (begin.isEmpty() && !all) {
-        throw new CliFault(
-            CliFault.USAGE, "an empty --prefix deletes every key; add --all if you want that");
+        throw new CliException(
+            CliException.USAGE, "an empty --prefix deletes every key; add --all if you want that");
       }
       DeletedRange deleted;
-      try (KeyServer server = cli.keys()) {
+      try (KvTransport server = cli.keys()) {
         deleted = server.deletePrefix(begin);
       }
       if (cli.json()) {
@@ -153,9 +154,9 @@ final class KeyCommands {
 
     private void deleteKeys() {
       if (all) {
-        throw new CliFault(CliFault.USAGE, "--all needs --prefix");
+        throw new CliException(CliException.USAGE, "--all needs --prefix");
       }
-      try (KeyServer server = cli.keys()) {
+      try (KvTransport server = cli.keys()) {
         for (String key : keys) {
           server.delete(key);
           if (cli.json()) {

@@ -45,7 +45,7 @@ record KeyRecord(
 
   /** Returns the record of a key. A value that is not UTF-8 is encoded in base64. */
   static KeyRecord of(String keyField, String key, byte[] value, @Nullable Long ttlMillis) {
-    String text = ShortText.utf8(value);
+    String text = TerminalText.utf8(value);
     return text == null
         ? new KeyRecord(
             keyField, key, "value_base64", Base64.getEncoder().encodeToString(value), ttlMillis)
@@ -69,7 +69,7 @@ record KeyRecord(
     }
     for (var field : fields.properties()) {
       if (!FIELDS.contains(field.getKey())) {
-        throw new BadLine("unknown field: " + ShortText.printable(field.getKey()));
+        throw new BadLine("unknown field: " + TerminalText.printable(field.getKey()));
       }
       boolean number = field.getKey().equals("ttl");
       if (number ? !field.getValue().canConvertToLong() : !field.getValue().isTextual()) {

@@ -2,7 +2,7 @@ package io.raftkv.client.cli;
 
 import java.util.Iterator;
 
-/** The keys of a store with a prefix, as they are read. Reading may fail with a CliFault. */
+/** The keys of a store with a prefix, as they are read. Reading may fail with a CliException. */
 interface KeyScan extends Iterator<KeyState> {
   /** The total of a scan that does not know it. */
   long UNKNOWN = -1;

@@ -42,6 +42,6 @@ record KeyState(ByteString key, @Nullable ByteString value, long lease, long ttl
   /** Returns the key as text for messages. A long key is cut off. */
   String name() {
     String text = key.substring(0, Math.min(key.size(), NAME_BYTES_MAX)).toStringUtf8();
-    return ShortText.printable(text) + (key.size() > NAME_BYTES_MAX ? "…" : "");
+    return TerminalText.printable(text) + (key.size() > NAME_BYTES_MAX ? "…" : "");
   }
 }

@@ -19,7 +19,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/** The command-line client {@code kvcli}. {@link CliFault} explains the exit codes other than 0. */
+/**
+ * The command-line client {@code kvcli}. {@link CliException} explains the exit codes other than 0.
+ */
 public final class KvCli {
   private final InputStream in;
   private final PrintStream out;
@@ -30,7 +32,7 @@ public final class KvCli {
 
   private boolean shell;
 
-  private final Connection connection;
+  private final ConnectionOptions connection;
 
   private boolean json;
   private boolean noColor;
@@ -57,7 +59,7 @@ public final class KvCli {
     this.prompt = prompt;
     this.environment = environment;
     this.terminal = terminal;
-    this.connection = new Connection(environment);
+    this.connection = new ConnectionOptions(environment);
   }
 
   /** Provides the text that {@code --version} prints. */
@@ -96,11 +98,11 @@ public final class KvCli {
     if (fault == null) {
       return exitCode;
     }
-    String reason = FileFault.reason(fault);
+    String reason = FileErrors.reason(fault);
     if (!reason.equals("Broken pipe")) { // head and similar programs close the pipe early
       printError("the output could not be written: " + reason);
     }
-    return exitCode == 0 ? CliFault.REFUSED : exitCode;
+    return exitCode == 0 ? CliException.REFUSED : exitCode;
   }
 
   /** Runs one command and returns its exit code. */
@@ -129,14 +131,14 @@ public final class KvCli {
         printError(
             "an argument is not text in this locale; set LC_ALL=C.UTF-8, or pass the"
                 + " value with - or --file");
-        return CliFault.USAGE;
+        return CliException.USAGE;
       }
     }
     try {
       return commands.execute(arguments);
     } catch (Error fault) { // picocli does not catch errors
-      printError(UsageFault.unexpected(fault));
-      return CliFault.REFUSED;
+      printError(UsageErrors.unexpected(fault));
+      return CliException.REFUSED;
     }
   }
 
@@ -199,15 +201,15 @@ public final class KvCli {
     line.setOut(new java.io.PrintWriter(out, true, StandardCharsets.UTF_8));
     line.setErr(new java.io.PrintWriter(err, true, StandardCharsets.UTF_8));
     line.setExecutionStrategy(this::execute);
-    line.setParameterExceptionHandler((fault, given) -> usageError(UsageFault.text(fault)));
+    line.setParameterExceptionHandler((fault, given) -> usageError(UsageErrors.text(fault)));
     line.setExecutionExceptionHandler(
         (thrown, command, parsed) -> {
-          if (thrown instanceof CliFault fault) {
+          if (thrown instanceof CliException fault) {
             printError(fault.text());
             return fault.exitCode();
           }
-          printError(UsageFault.unexpected(thrown));
-          return CliFault.REFUSED;
+          printError(UsageErrors.unexpected(thrown));
+          return CliException.REFUSED;
         });
     return line;
   }
@@ -250,7 +252,7 @@ public final class KvCli {
 
   int usageError(String text) {
     printError(text);
-    return CliFault.USAGE;
+    return CliException.USAGE;
   }
 
   private void printError(String text) {
@@ -275,7 +277,7 @@ public final class KvCli {
     connection.close();
   }
 
-  Connection connection() {
+  ConnectionOptions connection() {
     return connection;
   }
 
@@ -298,21 +300,21 @@ public final class KvCli {
 
   /** Returns a key for the output. On a terminal, control characters could change the screen. */
   String shown(String key) {
-    return isTerminal() ? ShortText.printable(key) : key;
+    return isTerminal() ? TerminalText.printable(key) : key;
   }
 
   /** Returns HTTP access to the servers that the options name. */
-  ServerCalls connect() {
+  HttpTransport connect() {
     return connection.open();
   }
 
   /** Returns HTTP access whose calls take this long at most. */
-  ServerCalls connect(Duration atMost) {
+  HttpTransport connect(Duration atMost) {
     return connection.open(atMost);
   }
 
   /** Returns access to keys, with the servers and the protocol that the options name. */
-  KeyServer keys() {
+  KvTransport keys() {
     return connection.keys();
   }
 

@@ -27,7 +27,7 @@ final class LeaseCommands {
   }
 
   private static JsonNode call(KvCli cli, String method, String target, byte[] body) {
-    try (ServerCalls server = cli.connect()) {
+    try (HttpTransport server = cli.connect()) {
       return server.call(method, target, body).orFail().json();
     }
   }
@@ -81,7 +81,7 @@ final class LeaseCommands {
 
     @Override
     public void run() {
-      print(cli, call(cli, "POST", LeaseKeeper.path(id) + "/renew", NOTHING));
+      print(cli, call(cli, "POST", LeaseKeepAlive.path(id) + "/renew", NOTHING));
     }
   }
 
@@ -101,12 +101,12 @@ final class LeaseCommands {
     @Override
     public void run() {
       try (StopSignals signals = StopSignals.catching()) {
-        LeaseKeeper lease = LeaseKeeper.keep(cli, id);
+        LeaseKeepAlive lease = LeaseKeepAlive.keep(cli, id);
         cli.hint("Renewing " + lease.id() + " until you press Ctrl-C");
         try {
           var _ = lease.lost().thenAccept(signals::add);
           if (signals.take() instanceof String why) {
-            throw new CliFault(CliFault.REFUSED, why);
+            throw new CliException(CliException.REFUSED, why);
           }
         } finally {
           lease.stop();
@@ -128,7 +128,7 @@ final class LeaseCommands {
 
     @Override
     public void run() {
-      JsonNode ended = call(cli, "DELETE", LeaseKeeper.path(id), NOTHING);
+      JsonNode ended = call(cli, "DELETE", LeaseKeepAlive.path(id), NOTHING);
       long keys = ended.path("deleted").asLong();
       cli.out().println(cli.json() ? ended : "Deleted " + keys + (keys == 1 ? " key" : " keys"));
     }
@@ -147,7 +147,7 @@ final class LeaseCommands {
 
     @Override
     public void run() {
-      JsonNode lease = call(cli, "GET", LeaseKeeper.path(id), NOTHING);
+      JsonNode lease = call(cli, "GET", LeaseKeepAlive.path(id), NOTHING);
       print(cli, lease);
       if (!cli.json()) {
         lease.path("keys").forEach(key -> cli.out().println(cli.shown(key.asText())));
@@ -171,7 +171,7 @@ final class LeaseCommands {
 
     @Override
     public void run() {
-      String from = cursor == null ? "" : "&cursor=" + ServerCalls.escaped(cursor);
+      String from = cursor == null ? "" : "&cursor=" + HttpTransport.escaped(cursor);
       JsonNode page = call(cli, "GET", "/leases?limit=" + limit + from, NOTHING);
       page.path("leases").forEach(lease -> print(cli, lease));
       if (page.path("has_more").asBoolean()) {

@@ -3,7 +3,7 @@ package io.raftkv.client.cli;
 import java.util.Collection;
 import java.util.Set;
 
-/** The leases of a source. Calls block, and fail with a {@link CliFault}. Not thread-safe. */
+/** The leases of a source. Calls block, and fail with a {@link CliException}. Not thread-safe. */
 interface LeaseSource extends AutoCloseable {
   /** Returns the whole time to live of a lease in seconds, or 0 if the lease has ended. */
   long timeToLive(long lease);

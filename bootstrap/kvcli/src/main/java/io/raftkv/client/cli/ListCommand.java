@@ -63,12 +63,12 @@ final class ListCommand implements Runnable {
   @Override
   public void run() {
     if (start != null && !prefix.isEmpty()) {
-      throw new CliFault(CliFault.USAGE, "give one of PREFIX and --prefix");
+      throw new CliException(CliException.USAGE, "give one of PREFIX and --prefix");
     }
     String begin = start == null ? prefix : start;
     int limit = given == null ? LIMIT : given;
-    KeyServer.Listing found;
-    try (KeyServer server = cli.keys()) {
+    KvTransport.Listing found;
+    try (KvTransport server = cli.keys()) {
       found = server.list(begin, delimiter, limit, stale, values);
     }
     if (cli.json()) {
@@ -91,17 +91,17 @@ final class ListCommand implements Runnable {
     }
   }
 
-  private void printValues(KeyServer.Listing found) {
+  private void printValues(KvTransport.Listing found) {
     TextTable table = new TextTable();
     for (int i = 0; i < found.keys().size(); i++) {
       byte[] value = found.values().get(i).value().toByteArray();
-      String shown = ShortText.of(value);
+      String shown = TerminalText.of(value);
       table.add(found.keys().get(i), shown == null ? "(" + value.length + " bytes)" : shown);
     }
     table.print(cli.out());
   }
 
-  private void printJson(KeyServer.Listing found, String begin, int limit) {
+  private void printJson(KvTransport.Listing found, String begin, int limit) {
     List<String> keys = found.keys();
     Map<String, Object> fields =
         KeyCommands.fields("keys", keys, "count", keys.size(), "prefix", begin, "limit", limit);
@@ -112,7 +112,7 @@ final class ListCommand implements Runnable {
     if (values) {
       List<Map<String, Object>> entries = new ArrayList<>();
       for (int i = 0; i < keys.size(); i++) {
-        KeyServer.Found value = found.values().get(i);
+        KvTransport.Found value = found.values().get(i);
         Map<String, Object> entry = KeyCommands.fields("key", keys.get(i));
         GetCommand.addValue(entry, value.value().toByteArray());
         entry.put("version", value.version());

@@ -67,28 +67,29 @@ final class LockCommand implements Callable<Integer> {
   public Integer call() {
     TimeToLive.check("--ttl", ttl, false);
     Duration patience = wait == null ? null : duration("--wait", wait);
-    GuardedProcess process =
-        new GuardedProcess(cli, duration("--grace", grace), leavesRunning, false);
+    LockedProcess process =
+        new LockedProcess(cli, duration("--grace", grace), leavesRunning, false);
     Duration hold = duration("--hold-at-least", shortestHold);
     // The lease covers the shortest hold, so that the hold survives the end of kvcli.
     String leaseTtl = hold.compareTo(duration("--ttl", ttl)) > 0 ? shortestHold : ttl;
     try (StopSignals signals = StopSignals.catching();
-        Contention contention = Contention.begin(cli, name, leaseTtl)) {
-      Contention.Holding holding = contention.acquire(value, patience, signals);
+        LockSession contention = LockSession.begin(cli, name, leaseTtl)) {
+      LockSession.Holding holding = contention.acquire(value, patience, signals);
       StopSignals.Signal signal = signals.arrived();
       if (signal != null) {
         return signal.exitCode();
       }
       if (holding == null) {
-        throw new CliFault(CliFault.REFUSED, "the lock " + name + " was not free within " + wait);
+        throw new CliException(
+            CliException.REFUSED, "the lock " + name + " was not free within " + wait);
       }
       long began = System.nanoTime();
-      GuardedProcess.Ended ended = process.run(command, name, contention, holding, signals);
+      LockedProcess.Ended ended = process.run(command, name, contention, holding, signals);
       Duration rest = hold.minusNanos(System.nanoTime() - began);
       if (rest.isPositive() && !ended.isLockLost()) {
         contention.releaseAfter(holding, rest);
       }
-      return ended.isLockLost() ? CliFault.REFUSED : ended.exitCode();
+      return ended.isLockLost() ? CliException.REFUSED : ended.exitCode();
     }
   }
 
@@ -97,8 +98,8 @@ final class LockCommand implements Callable<Integer> {
         .filter(time -> !time.isNegative())
         .orElseThrow(
             () ->
-                new CliFault(
-                    CliFault.USAGE,
+                new CliException(
+                    CliException.USAGE,
                     option + " must be a duration such as 30s or 0s, not \"" + text + "\""));
   }
 }

@@ -35,7 +35,8 @@ final class LocksCommand implements Runnable {
   @Override
   public void run() {
     if (limit < 0) {
-      throw new CliFault(CliFault.USAGE, "--limit is a positive number, or 0 for all locks");
+      throw new CliException(
+          CliException.USAGE, "--limit is a positive number, or 0 for all locks");
     }
     List<JsonNode> locks = new ArrayList<>();
     boolean hasMore = read(locks);
@@ -58,19 +59,19 @@ final class LocksCommand implements Runnable {
   private boolean read(List<JsonNode> locks) {
     int most = limit == 0 ? Integer.MAX_VALUE : limit;
     String cursor = "";
-    try (ServerCalls server = cli.connect()) {
+    try (HttpTransport server = cli.connect()) {
       while (true) {
         String target =
             "/locks?prefix=%s&limit=%s%s"
                 .formatted(
-                    ServerCalls.escaped(prefix), Math.min(PAGE, most - locks.size()), cursor);
+                    HttpTransport.escaped(prefix), Math.min(PAGE, most - locks.size()), cursor);
         JsonNode page = server.call("GET", target, NOTHING).orFail().json();
         page.path("locks").forEach(locks::add);
         boolean hasMore = page.path("has_more").asBoolean();
         if (!hasMore || locks.size() >= most) {
           return hasMore;
         }
-        cursor = "&cursor=" + ServerCalls.escaped(page.path("next_cursor").asText());
+        cursor = "&cursor=" + HttpTransport.escaped(page.path("next_cursor").asText());
       }
     }
   }
@@ -92,7 +93,7 @@ final class LocksCommand implements Runnable {
 
   private static void add(TextTable table, String name, String state, JsonNode contender) {
     byte[] value = Base64.getDecoder().decode(contender.path("value_base64").asText());
-    String shown = ShortText.of(value);
+    String shown = TerminalText.of(value);
     table.add(
         name,
         state,

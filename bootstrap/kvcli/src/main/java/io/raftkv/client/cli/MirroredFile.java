@@ -30,12 +30,12 @@ final class MirroredFile {
    * Checks the file, which need not exist.
    *
    * @param mode the octal mode of each written file; null keeps the mode, and gives a new file 600
-   * @throws CliFault if the file cannot be replaced, or the mode is none
+   * @throws CliException if the file cannot be replaced, or the mode is none
    */
   MirroredFile(Path file, @Nullable String mode) {
     this.file = file;
     this.mode = mode == null ? null : permissions(mode);
-    WholeFile.requireRegular(file);
+    AtomicFile.requireRegular(file);
     try {
       Files.delete(temporaryFile(target()));
     } catch (IOException e) {
@@ -45,8 +45,8 @@ final class MirroredFile {
 
   private static Set<PosixFilePermission> permissions(String mode) {
     if (!mode.matches("0?[0-7]{3}")) {
-      throw new CliFault(
-          CliFault.USAGE, "--mode must be octal digits such as 644, not \"" + mode + "\"");
+      throw new CliException(
+          CliException.USAGE, "--mode must be octal digits such as 644, not \"" + mode + "\"");
     }
     int bits = Integer.parseInt(mode, 8);
     Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
@@ -84,7 +84,7 @@ final class MirroredFile {
   /**
    * Replaces the content. Returns false if the file has this content and mode already.
    *
-   * @throws CliFault if the file cannot be written; it is unchanged then
+   * @throws CliException if the file cannot be written; it is unchanged then
    */
   boolean write(byte[] content) {
     try {
@@ -104,7 +104,7 @@ final class MirroredFile {
       } finally {
         Files.deleteIfExists(temporary);
       }
-      WholeFile.syncFolderOf(target);
+      AtomicFile.syncFolderOf(target);
       return true;
     } catch (IOException e) {
       throw fault("written", e);
@@ -126,7 +126,7 @@ final class MirroredFile {
           attributes.setGroup(old.group());
           attributes.setOwner(old.owner());
         } catch (IOException e) {
-          throw new IOException("its owner and group cannot be kept: " + FileFault.reason(e), e);
+          throw new IOException("its owner and group cannot be kept: " + FileErrors.reason(e), e);
         }
       }
       if (mode != null) {
@@ -143,15 +143,15 @@ final class MirroredFile {
     try {
       Path target = target();
       boolean existed = Files.deleteIfExists(target);
-      WholeFile.syncFolderOf(target);
+      AtomicFile.syncFolderOf(target);
       return existed;
     } catch (IOException e) {
       throw fault("removed", e);
     }
   }
 
-  private CliFault fault(String verb, IOException cause) {
-    return new CliFault(
-        CliFault.USAGE, file + " could not be " + verb + ": " + FileFault.reason(cause));
+  private CliException fault(String verb, IOException cause) {
+    return new CliException(
+        CliException.USAGE, file + " could not be " + verb + ": " + FileErrors.reason(cause));
   }
 }

@@ -23,7 +23,7 @@ abstract class NamedRoleChange implements Runnable {
 
   @Override
   public void run() {
-    try (ServerCalls server = cli.connect()) {
+    try (HttpTransport server = cli.connect()) {
       byte[] body = JsonText.of(KeyCommands.fields("role", role));
       var _ = server.call("POST", UserCommands.userPath(server, user) + "/" + verb, body).orFail();
     }

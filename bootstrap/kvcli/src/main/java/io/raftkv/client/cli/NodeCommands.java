@@ -15,14 +15,15 @@ final class NodeCommands {
   private NodeCommands() {}
 
   private static void show(KvCli cli, String path, Consumer<ObjectNode> text) {
-    try (ServerCalls server = cli.connect()) {
+    try (HttpTransport server = cli.connect()) {
       JsonNode answer = server.call("GET", path, NOTHING).orFail().json();
       if (cli.json()) {
         cli.out().println(answer);
       } else if (answer instanceof ObjectNode fields) {
         text.accept(fields);
       } else {
-        throw new CliFault(CliFault.REFUSED, "the answer is not valid; is this a RaftKV server?");
+        throw new CliException(
+            CliException.REFUSED, "the answer is not valid; is this a RaftKV server?");
       }
     }
   }
@@ -122,7 +123,7 @@ final class NodeCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         JsonNode answer = server.call("POST", "/admin/snapshot", NOTHING).orFail().json();
         if (cli.json()) {
           cli.out().println(answer);

@@ -70,14 +70,14 @@ final class PasswordSource {
     if (first.equals(ask(cli, "Repeat the new password"))) {
       return first;
     }
-    throw new CliFault(CliFault.USAGE, "the two passwords differ; nothing was changed");
+    throw new CliException(CliException.USAGE, "the two passwords differ; nothing was changed");
   }
 
   private static String ask(KvCli cli, String question) {
     String typed = cli.prompt().ask(question);
     if (typed == null) {
-      throw new CliFault(
-          CliFault.USAGE,
+      throw new CliException(
+          CliException.USAGE,
           "there is no terminal to ask for the password; pass it with --password-stdin");
     }
     return checked(typed);
@@ -85,7 +85,7 @@ final class PasswordSource {
 
   private static String checked(String password) {
     if (password.isEmpty()) {
-      throw new CliFault(CliFault.USAGE, "the password is empty; nothing was sent");
+      throw new CliException(CliException.USAGE, "the password is empty; nothing was sent");
     }
     return password;
   }
@@ -98,8 +98,8 @@ final class PasswordSource {
     try {
       for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
         if (line.size() == BYTES_MAX) {
-          throw new CliFault(
-              CliFault.USAGE, "the line on standard input is too long to be a password");
+          throw new CliException(
+              CliException.USAGE, "the line on standard input is too long to be a password");
         }
         line.write(next);
       }
@@ -110,11 +110,12 @@ final class PasswordSource {
               .toString();
       return checked(text.endsWith("\r") ? text.substring(0, text.length() - 1) : text);
     } catch (CharacterCodingException e) {
-      throw new CliFault(CliFault.USAGE, "the password on standard input is not UTF-8 text");
+      throw new CliException(
+          CliException.USAGE, "the password on standard input is not UTF-8 text");
     } catch (IOException e) {
-      throw new CliFault(
-          CliFault.USAGE,
-          "the password could not be read from standard input: " + FileFault.reason(e));
+      throw new CliException(
+          CliException.USAGE,
+          "the password could not be read from standard input: " + FileErrors.reason(e));
     }
   }
 }

@@ -29,7 +29,8 @@ final class PermissionRange {
   ObjectNode json() {
     boolean isInterval = from != null || to != null;
     if (Stream.of(prefix != null, key != null, isInterval, all).filter(is -> is).count() != 1) {
-      throw new CliFault(CliFault.USAGE, "give one of --prefix, --exact, --from with --to, --all");
+      throw new CliException(
+          CliException.USAGE, "give one of --prefix, --exact, --from with --to, --all");
     }
     ObjectNode range = JsonNodeFactory.instance.objectNode();
     if (key != null) {
@@ -49,8 +50,9 @@ final class PermissionRange {
   /** Refuses an empty text, so that a script's unset variable does not open all keys. */
   private static String bound(@Nullable String given) {
     if (given != null && given.isEmpty()) {
-      throw new CliFault(
-          CliFault.USAGE, "a prefix or bound is empty; for all keys, use kvcli role grant --all");
+      throw new CliException(
+          CliException.USAGE,
+          "a prefix or bound is empty; for all keys, use kvcli role grant --all");
     }
     return given == null ? "" : given;
   }

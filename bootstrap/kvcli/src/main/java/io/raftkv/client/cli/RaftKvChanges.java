@@ -19,26 +19,29 @@ final class RaftKvChanges implements ChangeStream {
    *
    * @param server is closed with the watch
    */
-  RaftKvChanges(ServerCalls server, String prefix, long revision, Consumer<Object> events) {
+  RaftKvChanges(HttpTransport server, String prefix, long revision, Consumer<Object> events) {
     this.events = events;
     // The end of a copy waits for the next report of progress.
     String target =
-        "/watch?progress=1s&start_revision=" + revision + "&prefix=" + ServerCalls.escaped(prefix);
+        "/watch?progress=1s&start_revision="
+            + revision
+            + "&prefix="
+            + HttpTransport.escaped(prefix);
     watch = Thread.ofPlatform().name("watch").daemon().start(() -> read(server, target));
   }
 
-  private void read(ServerCalls server, String target) {
+  private void read(HttpTransport server, String target) {
     try (server) {
-      new WatchStream(server, target, false, this::take, _ -> {}).run();
-    } catch (CompactedFault old) {
-      CliFault why =
-          new CliFault(
-              CliFault.REFUSED,
+      new SseWatch(server, target, false, this::take, _ -> {}).run();
+    } catch (CompactedException old) {
+      CliException why =
+          new CliException(
+              CliException.REFUSED,
               "RaftKV no longer has all changes that were not copied yet; delete the copied keys,"
                   + " let RaftKV keep more history (storage.history_bytes), and start again."
                   + " Keys in several shards cannot be followed: copy one shard's prefix at a time");
       events.accept(new Ended(this, why));
-    } catch (CliFault why) {
+    } catch (CliException why) {
       events.accept(new Ended(this, why));
     } catch (InterruptedException closed) {
       Thread.currentThread().interrupt();

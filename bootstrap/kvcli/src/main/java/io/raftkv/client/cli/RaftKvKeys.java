@@ -38,7 +38,7 @@ final class RaftKvKeys implements KeyScan {
   private JsonNode page(String more, long at) {
     String target =
         "/keys?limit=0&values=true&prefix="
-            + ServerCalls.escaped(prefix)
+            + HttpTransport.escaped(prefix)
             + more
             + (at > 0 ? "&revision=" + at : "");
     return store.call("GET", target, NOTHING).orFail().json();

@@ -33,12 +33,12 @@ final class RaftKvStore implements LiveSource, CopyTarget {
   /** The place that a message about a batch names. */
   private static final Pattern PLACE = Pattern.compile("^operations\\[([0-9]{1,4})]: ");
 
-  private final Supplier<ServerCalls> servers;
-  private final ServerCalls server;
+  private final Supplier<HttpTransport> servers;
+  private final HttpTransport server;
   private @Nullable ImportLimits limits;
 
   /** The fault of a server that has answered, but cannot serve now. */
-  static final class Busy extends CliFault {
+  static final class Busy extends CliException {
     private static final long serialVersionUID = 1L;
 
     Busy(String text) {
@@ -47,7 +47,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
   }
 
   /** Creates access to the servers that the supplier connects to. */
-  RaftKvStore(Supplier<ServerCalls> servers) {
+  RaftKvStore(Supplier<HttpTransport> servers) {
     this.servers = servers;
     this.server = servers.get();
   }
@@ -103,9 +103,9 @@ final class RaftKvStore implements LiveSource, CopyTarget {
   }
 
   /** Sends a request. While the rate limit refuses it, tries again until the timeout. */
-  Answer call(String method, String target, byte[] body) {
+  HttpReply call(String method, String target, byte[] body) {
     long deadline = System.nanoTime() + timeout().toNanos();
-    Answer answer = server.call(method, target, body);
+    HttpReply answer = server.call(method, target, body);
     while (answer.status() == TOO_MANY_REQUESTS
         && answer.json().path("code").asText().equals("rate_limited")
         && System.nanoTime() - deadline < 0) {
@@ -113,7 +113,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
       answer = server.call(method, target, body);
     }
     if (answer.status() == UNAVAILABLE || answer.status() == TOO_MANY_REQUESTS) {
-      throw new Busy(CallFaults.message(answer.json().path("error").asText()));
+      throw new Busy(CallErrors.message(answer.json().path("error").asText()));
     }
     return answer;
   }
@@ -129,7 +129,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
 
   @Override
   public long revision(String prefix) {
-    return read("/keys?limit=1&prefix=" + ServerCalls.escaped(prefix)).path("revision").asLong();
+    return read("/keys?limit=1&prefix=" + HttpTransport.escaped(prefix)).path("revision").asLong();
   }
 
   @Override
@@ -138,7 +138,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
     for (byte each : key.toByteArray()) {
       path.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
     }
-    Answer answer = call("HEAD", path.toString(), NOTHING);
+    HttpReply answer = call("HEAD", path.toString(), NOTHING);
     return answer.status() != NOT_FOUND && answer.orFail().status() > 0;
   }
 
@@ -150,7 +150,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
 
   @Override
   public long timeToLive(long lease) {
-    Answer answer = call("GET", path(lease) + "?keys=0", NOTHING);
+    HttpReply answer = call("GET", path(lease) + "?keys=0", NOTHING);
     return answer.status() == NOT_FOUND ? 0 : answer.orFail().json().path("ttl_seconds").asLong();
   }
 
@@ -189,12 +189,12 @@ final class RaftKvStore implements LiveSource, CopyTarget {
   /** Lets revisions leap ahead if the store is empty. Else the leap would end all its watches. */
   @Override
   public @Nullable String prepare(String prefix, long revision) {
-    JsonNode wanted = read("/keys?limit=1&prefix=" + ServerCalls.escaped(prefix));
-    Answer any = prefix.isEmpty() ? null : call("GET", "/keys?limit=1", NOTHING);
+    JsonNode wanted = read("/keys?limit=1&prefix=" + HttpTransport.escaped(prefix));
+    HttpReply any = prefix.isEmpty() ? null : call("GET", "/keys?limit=1", NOTHING);
     JsonNode found = any == null || any.status() != 200 ? wanted : any.json();
     String why = "it has keys already";
     if (found.path("count").asInt() == 0) {
-      Answer leapt =
+      HttpReply leapt =
           call("POST", "/admin/revision", JsonText.of(KeyCommands.fields("above", revision)));
       if (leapt.status() == 200) {
         return null;
@@ -219,7 +219,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
   }
 
   private boolean send(WriteRequests.Request request) {
-    Answer answer = call(request.method(), request.target(), request.body().toByteArray());
+    HttpReply answer = call(request.method(), request.target(), request.body().toByteArray());
     if (answer.status() < 300) {
       return true;
     }
@@ -227,13 +227,14 @@ final class RaftKvStore implements LiveSource, CopyTarget {
     if (json.path("code").asText().equals("lease_not_found")) {
       return false;
     }
-    CliFault fault = answer.fault();
+    CliException fault = answer.fault();
     List<KeyState> keys = request.keys();
     Matcher place = PLACE.matcher(fault.text());
     boolean isPlaced = place.find();
     String key = keys.get(isPlaced ? Integer.parseInt(place.group(1)) : 0).name();
     String what = isPlaced || keys.size() == 1 ? "the key " : "the batch that begins with the key ";
-    throw new CliFault(fault.exitCode(), what + key + " was refused: " + place.replaceFirst(""));
+    throw new CliException(
+        fault.exitCode(), what + key + " was refused: " + place.replaceFirst(""));
   }
 
   @Override
@@ -245,7 +246,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
             "ttl",
             Math.min(seconds, LEASE_SECONDS_MAX) + "s");
     for (int attempt = 0; attempt < 2; attempt++) { // a lease that exists may end at any time
-      Answer answer = call("POST", "/leases", JsonText.of(fields));
+      HttpReply answer = call("POST", "/leases", JsonText.of(fields));
       if (!answer.json().path("code").asText().equals("lease_exists")) {
         var _ = answer.orFail();
         return;
@@ -254,8 +255,8 @@ final class RaftKvStore implements LiveSource, CopyTarget {
         return;
       }
     }
-    throw new CliFault(
-        CliFault.REFUSED,
+    throw new CliException(
+        CliException.REFUSED,
         "the lease %016x belongs to another user of RaftKV; let it end, or import as an admin"
             .formatted(lease));
   }
@@ -264,7 +265,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
   public Set<Long> renew(Collection<Long> leases) {
     Set<Long> ended = new HashSet<>();
     for (long lease : leases) {
-      Answer answer = call("POST", path(lease) + "/renew", NOTHING);
+      HttpReply answer = call("POST", path(lease) + "/renew", NOTHING);
       if (answer.status() == NOT_FOUND) {
         ended.add(lease);
       } else {
@@ -276,7 +277,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
 
   @Override
   public void revoke(long lease) {
-    Answer answer = call("DELETE", path(lease), NOTHING);
+    HttpReply answer = call("DELETE", path(lease), NOTHING);
     if (answer.status() != NOT_FOUND) {
       var _ = answer.orFail();
     }

@@ -16,8 +16,8 @@ final class RestoreCommand implements Runnable {
 
   @Override
   public void run() {
-    throw new CliFault(
-        CliFault.USAGE,
+    throw new CliException(
+        CliException.USAGE,
         "restore a backup on the server's machine, before the server starts: raftkv"
             + " restore --from FILE --data-dir FOLDER");
   }

@@ -12,8 +12,8 @@ final class RetriedCalls implements AutoCloseable {
   private static final long PAUSE_MAX_MILLIS = 1_000;
 
   private final KvCli cli;
-  private ServerCalls server;
-  private @Nullable CliFault outage;
+  private HttpTransport server;
+  private @Nullable CliException outage;
   private long pauseMillis = PAUSE_FIRST_MILLIS;
 
   RetriedCalls(KvCli cli) {
@@ -27,31 +27,31 @@ final class RetriedCalls implements AutoCloseable {
   }
 
   /** Sends a request, after a pause if the last one failed. Returns null if no server serves it. */
-  @Nullable Answer attempt(String method, String target, byte[] body) {
+  @Nullable HttpReply attempt(String method, String target, byte[] body) {
     try {
       if (outage != null) {
         backOff(outage);
       }
-      Answer answer = server.call(method, target, body);
+      HttpReply answer = server.call(method, target, body);
       if (answer.isTemporaryFailure()) {
         answer.orFail();
       }
       outage = null;
       pauseMillis = PAUSE_FIRST_MILLIS;
       return answer;
-    } catch (CliFault fault) {
+    } catch (CliException fault) {
       outage = fault;
       return null;
     }
   }
 
-  private void backOff(CliFault fault) {
+  private void backOff(CliException fault) {
     if (pauseMillis == PAUSE_FIRST_MILLIS) {
       cli.hint("Trying again: " + fault.text());
     }
     pause(pauseMillis);
     pauseMillis = Math.min(2 * pauseMillis, PAUSE_MAX_MILLIS);
-    ServerCalls old = server;
+    HttpTransport old = server;
     server = cli.connect(); // reads the TLS files again, which may have been replaced
     old.close();
   }

@@ -47,15 +47,15 @@ final class RoleCommands {
   }
 
   private static String path(String name) {
-    return ROLES + "/" + ServerCalls.escaped(name);
+    return ROLES + "/" + HttpTransport.escaped(name);
   }
 
-  private static JsonNode get(ServerCalls server, String path) {
+  private static JsonNode get(HttpTransport server, String path) {
     return server.call("GET", path, NOTHING).orFail().json();
   }
 
   /** Grants or revokes a permission, and returns the changed role. */
-  private static JsonNode change(ServerCalls server, String name, String verb, JsonNode body) {
+  private static JsonNode change(HttpTransport server, String name, String verb, JsonNode body) {
     byte[] bytes = body.toString().getBytes(StandardCharsets.UTF_8);
     return server.call("POST", path(name) + "/" + verb, bytes).orFail().json();
   }
@@ -91,7 +91,7 @@ final class RoleCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         JsonNode roles = get(server, ROLES);
         if (cli.json()) {
           cli.print(KeyCommands.fields("roles", roles, "count", roles.size()));
@@ -118,7 +118,7 @@ final class RoleCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         JsonNode role = get(server, path(name));
         List<String> users = new ArrayList<>();
         for (JsonNode user : get(server, UserCommands.USERS)) {
@@ -177,9 +177,9 @@ final class RoleCommands {
     @Override
     public void run() {
       List<JsonNode> wanted = permissions();
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         byte[] body = JsonText.of(KeyCommands.fields("name", name, PERMISSIONS, wanted));
-        Answer answer = server.call("POST", ROLES, body);
+        HttpReply answer = server.call("POST", ROLES, body);
         if (!answer.json().path("code").asText().equals("role_taken")) {
           answer.orFail();
           printDone(cli, name, "Added role '" + name + "'");
@@ -187,8 +187,9 @@ final class RoleCommands {
           replace(server, wanted); // the server has found the permissions valid
           printDone(cli, name, "Replaced the permissions of role '" + name + "'");
         } else {
-          throw new CliFault(
-              CliFault.REFUSED, "the role " + name + " exists; --replace replaces its permissions");
+          throw new CliException(
+              CliException.REFUSED,
+              "the role " + name + " exists; --replace replaces its permissions");
         }
       }
     }
@@ -208,8 +209,8 @@ final class RoleCommands {
         }
       }
       if (permissions.stream().map(Add::range).distinct().count() < permissions.size()) {
-        throw new CliFault(
-            CliFault.USAGE, "two permissions name the same keys; readwrite allows both kinds");
+        throw new CliException(
+            CliException.USAGE, "two permissions name the same keys; readwrite allows both kinds");
       }
       return permissions;
     }
@@ -219,18 +220,19 @@ final class RoleCommands {
       try {
         listed = JsonText.read(Files.readAllBytes(file)).path(PERMISSIONS);
       } catch (IOException e) {
-        throw new CliFault(CliFault.USAGE, file + " could not be read: " + FileFault.reason(e));
+        throw new CliException(
+            CliException.USAGE, file + " could not be read: " + FileErrors.reason(e));
       }
       if (!listed.isArray() || !listed.valueStream().allMatch(JsonNode::isObject)) {
-        throw new CliFault(
-            CliFault.USAGE,
+        throw new CliException(
+            CliException.USAGE,
             file + " holds no JSON object with permissions; kvcli role show --json prints one");
       }
       return listed;
     }
 
     /** Grants first and revokes then, so that users keep the keys that both versions allow. */
-    private void replace(ServerCalls server, List<JsonNode> wanted) {
+    private void replace(HttpTransport server, List<JsonNode> wanted) {
       JsonNode role = grantMissing(server, get(server, path(name)), wanted);
       List<JsonNode> ranges = wanted.stream().map(Add::range).toList();
       for (JsonNode permission : role.path(PERMISSIONS)) {
@@ -242,7 +244,7 @@ final class RoleCommands {
       var _ = grantMissing(server, role, wanted);
     }
 
-    private JsonNode grantMissing(ServerCalls server, JsonNode role, List<JsonNode> wanted) {
+    private JsonNode grantMissing(HttpTransport server, JsonNode role, List<JsonNode> wanted) {
       JsonNode changed = role;
       for (JsonNode permission : wanted) {
         if (role.path(PERMISSIONS).valueStream().noneMatch(permission::equals)) {
@@ -278,11 +280,11 @@ final class RoleCommands {
     @Override
     public void run() {
       if (!List.of("read", "write", "readwrite").contains(access)) {
-        throw new CliFault(
-            CliFault.USAGE, "ACCESS must be read, write or readwrite, not \"" + access + "\"");
+        throw new CliException(
+            CliException.USAGE, "ACCESS must be read, write or readwrite, not \"" + access + "\"");
       }
       ObjectNode permission = keys.json().put(ACCESS, access);
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         var _ = change(server, name, "grant", permission);
       }
       String range = PermissionRange.text(permission);
@@ -308,7 +310,7 @@ final class RoleCommands {
     @Override
     public void run() {
       ObjectNode range = keys.json();
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         var _ = change(server, name, "revoke", range);
       }
       String text = PermissionRange.text(range);
@@ -329,7 +331,7 @@ final class RoleCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         var _ = server.call("DELETE", path(name), NOTHING).orFail();
       }
       printDone(cli, name, "Deleted role '" + name + "'");

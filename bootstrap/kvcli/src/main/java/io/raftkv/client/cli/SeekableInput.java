@@ -26,7 +26,7 @@ final class SeekableInput {
   /**
    * Opens a file, a pipe, or the standard input if the path is {@code -}. Waits until a pipe ends.
    *
-   * @throws CliFault if the temporary file cannot be written
+   * @throws CliException if the temporary file cannot be written
    */
   static FileChannel open(Path path, InputStream standardInput) throws IOException {
     if (!isStream(path)) {
@@ -48,7 +48,7 @@ final class SeekableInput {
         append(path, copy, ByteBuffer.wrap(part, 0, count));
       }
       return copy.position(0);
-    } catch (IOException | CliFault e) {
+    } catch (IOException | CliException e) {
       copy.close();
       throw e;
     }
@@ -77,10 +77,10 @@ final class SeekableInput {
     }
   }
 
-  private static CliFault noCopy(Path path, IOException why) {
-    return new CliFault(
-        CliFault.USAGE,
+  private static CliException noCopy(Path path, IOException why) {
+    return new CliException(
+        CliException.USAGE,
         "%s could not be copied to a temporary file in %s: %s; nothing was written; save it to a file, and import that"
-            .formatted(path, System.getProperty("java.io.tmpdir"), FileFault.reason(why)));
+            .formatted(path, System.getProperty("java.io.tmpdir"), FileErrors.reason(why)));
   }
 }

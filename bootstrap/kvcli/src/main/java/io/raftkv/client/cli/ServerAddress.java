@@ -18,7 +18,7 @@ final class ServerAddress {
    * @param optionName the flag or variable that holds the list, for messages
    * @param tls whether an address without a scheme uses TLS
    * @param defaultPort the port of an address that names none
-   * @throws CliFault if an address is not valid
+   * @throws CliException if an address is not valid
    */
   static List<URI> list(String optionName, String text, boolean tls, int defaultPort) {
     List<URI> servers = new ArrayList<>();
@@ -38,7 +38,8 @@ final class ServerAddress {
       }
     }
     if (tls && scheme.equals("http")) {
-      throw new CliFault(CliFault.USAGE, "--tls and " + text + " contradict each other; drop one");
+      throw new CliException(
+          CliException.USAGE, "--tls and " + text + " contradict each other; drop one");
     }
     if (address.contains("://")) {
       throw refused(optionName, text, "the scheme before :// must be http or https");
@@ -76,8 +77,8 @@ final class ServerAddress {
     throw refused(optionName, text, "a port is a number from 1 to " + PORT_MAX);
   }
 
-  private static CliFault refused(String optionName, String text, String why) {
-    return new CliFault(
-        CliFault.USAGE, optionName + " must be host:port, not \"" + text + "\": " + why);
+  private static CliException refused(String optionName, String text, String why) {
+    return new CliException(
+        CliException.USAGE, optionName + " must be host:port, not \"" + text + "\": " + why);
   }
 }

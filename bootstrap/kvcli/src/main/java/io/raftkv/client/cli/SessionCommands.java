@@ -31,7 +31,7 @@ final class SessionCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         String password = passwords.currentPassword(cli, name);
         byte[] body = JsonText.of(KeyCommands.fields("username", name, "password", password));
         JsonNode answer = server.call("POST", "/auth/login", body).orFail().json();
@@ -64,7 +64,7 @@ final class SessionCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         var _ = server.call("POST", "/auth/logout", NOTHING).orFail();
       }
       if (cli.json()) {

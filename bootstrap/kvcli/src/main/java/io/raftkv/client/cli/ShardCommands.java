@@ -42,7 +42,7 @@ final class ShardCommands {
   }
 
   static JsonNode call(KvCli cli, String method, String path, byte[] body) {
-    try (ServerCalls server = cli.connect()) {
+    try (HttpTransport server = cli.connect()) {
       return server.call(method, path, body).orFail().json();
     }
   }
@@ -141,7 +141,7 @@ final class ShardCommands {
     }
 
     private static String cell(String text) {
-      return text.isEmpty() ? "-" : ShortText.printable(text);
+      return text.isEmpty() ? "-" : TerminalText.printable(text);
     }
   }
 
@@ -176,7 +176,7 @@ final class ShardCommands {
     @Override
     public void run() {
       if (halve != null && range.isGiven()) {
-        throw new CliFault(CliFault.USAGE, "give a range or --halve, not both");
+        throw new CliException(CliException.USAGE, "give a range or --halve, not both");
       }
       JsonNode answer =
           halve == null

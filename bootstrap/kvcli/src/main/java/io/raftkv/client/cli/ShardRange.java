@@ -31,7 +31,7 @@ final class ShardRange {
   /** Returns the range as the fields of a request, to which the caller may add. */
   Map<String, Object> fields() {
     if ((prefix == null) != (from != null || to != null)) {
-      throw new CliFault(CliFault.USAGE, "give one of PREFIX, and --from with --to");
+      throw new CliException(CliException.USAGE, "give one of PREFIX, and --from with --to");
     }
     return new LinkedHashMap<>(
         prefix == null
@@ -42,14 +42,14 @@ final class ShardRange {
   /** Returns the range in a response as printable text. */
   static String text(JsonNode range) {
     if (range.has("prefix")) {
-      return "prefix " + ShortText.printable(range.path("prefix").asText());
+      return "prefix " + TerminalText.printable(range.path("prefix").asText());
     }
     if (!range.has("from")) {
       return "hidden";
     }
     String first = range.path("from").asText();
     String end = range.path("to").asText();
-    return ShortText.printable(
+    return TerminalText.printable(
         (first.isEmpty() ? "" : "from " + first + " ") + (end.isEmpty() ? "on" : "up to " + end));
   }
 }

@@ -97,9 +97,9 @@ final class ShellCompleter implements Completer {
   /** Adds the keys that begin with the text. Keys with a slash after it count as a folder. */
   private void addKeys(String typed, List<Candidate> candidates) {
     List<String> keys;
-    try (KeyServer server = cli.connection().keys(WAIT_MAX)) {
+    try (KvTransport server = cli.connection().keys(WAIT_MAX)) {
       keys = server.list(typed, KEYS_MAX, true, false).keys();
-    } catch (CliFault unavailable) {
+    } catch (CliException unavailable) {
       return; // the user can type the key
     }
     Set<String> seen = new HashSet<>();
@@ -107,7 +107,7 @@ final class ShellCompleter implements Completer {
       int slash = key.indexOf('/', typed.length());
       String shown = slash < 0 ? key : key.substring(0, slash + 1);
       // Control characters could change the screen.
-      if (ShortText.printable(shown).equals(shown) && seen.add(shown)) {
+      if (TerminalText.printable(shown).equals(shown) && seen.add(shown)) {
         boolean complete = shown.equals(key);
         candidates.add(new Candidate(shown, shown, null, null, null, null, complete));
       }

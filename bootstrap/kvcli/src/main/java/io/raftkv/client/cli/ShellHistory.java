@@ -57,7 +57,7 @@ final class ShellHistory extends DefaultHistory {
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
       return file;
     } catch (IOException e) {
-      hint.accept("The history is not saved in " + file + ": " + FileFault.reason(e));
+      hint.accept("The history is not saved in " + file + ": " + FileErrors.reason(e));
       return null;
     } catch (UnsupportedOperationException e) {
       return null; // without such permissions, others could read the file

@@ -82,7 +82,7 @@ final class ShellLines {
         }
       }
     } catch (IOException e) {
-      return cli.usageError("standard input could not be read: " + FileFault.reason(e));
+      return cli.usageError("standard input could not be read: " + FileErrors.reason(e));
     }
     return exitCode;
   }

@@ -33,7 +33,7 @@ final class ShellTerminal {
       }
       return 0;
     } catch (IOException e) {
-      return cli.usageError("the terminal could not be used: " + FileFault.reason(e));
+      return cli.usageError("the terminal could not be used: " + FileErrors.reason(e));
     }
   }
 

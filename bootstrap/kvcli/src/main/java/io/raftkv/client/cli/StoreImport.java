@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.function.Consumer;
 
 /** The steps of an import from etcd that come before the copy: the check, and the deletions. */
-final class StoreImport implements StoreCopy.Preparation {
+final class StoreImport implements Mirror.Preparation {
   private final CopySource from;
   private final RaftKvStore to;
   private final String prefix;
@@ -34,8 +34,8 @@ final class StoreImport implements StoreCopy.Preparation {
     if (deletes) { // the caller may be allowed to read keys that it may not write
       long deletions = new ImportCheck(to, true).run(this::forEachDeletion, prefix, false);
       if (keys == 0 && deletions > 0) {
-        throw new CliFault(
-            CliFault.REFUSED,
+        throw new CliException(
+            CliException.REFUSED,
             "%s has no keys%s, so --delete would delete all %d of RaftKV; check the source, or delete them with kvcli delete --prefix; nothing was written"
                 .formatted(from.name(), prefix.isEmpty() ? "" : " with this prefix", deletions));
       }

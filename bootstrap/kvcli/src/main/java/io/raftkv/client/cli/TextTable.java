@@ -13,7 +13,7 @@ final class TextTable {
   void add(String... texts) {
     List<String> line = new ArrayList<>();
     for (String text : texts) {
-      line.add(ShortText.printable(text));
+      line.add(TerminalText.printable(text));
     }
     lines.add(line);
   }

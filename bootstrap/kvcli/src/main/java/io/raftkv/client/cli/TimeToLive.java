@@ -19,8 +19,8 @@ final class TimeToLive {
             .isPresent()) {
       return;
     }
-    throw new CliFault(
-        CliFault.USAGE,
+    throw new CliException(
+        CliException.USAGE,
         option + " must be a positive duration such as 30s, 1.5h or 100ms, not \"" + text + "\"");
   }
 }

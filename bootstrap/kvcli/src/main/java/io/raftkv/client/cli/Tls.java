@@ -43,11 +43,11 @@ final class Tls {
    * @param caCert the authorities to trust, or null for the default of Java
    * @param cert the client's certificate with any intermediate certificates, or null
    * @param key the private key of {@code cert}, or null if there is no certificate
-   * @throws CliFault if a file cannot be used; the message names the file
+   * @throws CliException if a file cannot be used; the message names the file
    */
   static SSLContext context(@Nullable Path caCert, @Nullable Path cert, @Nullable Path key) {
     if ((cert == null) != (key == null)) {
-      throw new CliFault(CliFault.USAGE, "--cert and --key go together; give both");
+      throw new CliException(CliException.USAGE, "--cert and --key go together; give both");
     }
     try {
       SSLContext context = SSLContext.getInstance("TLS");
@@ -64,7 +64,7 @@ final class Tls {
   /**
    * Returns the content of the files, so that a change of a file can be noticed.
    *
-   * @throws CliFault if a file cannot be read; the message names the file
+   * @throws CliException if a file cannot be read; the message names the file
    */
   static List<ByteBuffer> contents(@Nullable Path caCert, @Nullable Path cert, @Nullable Path key) {
     return List.of(content("--ca-cert", caCert), content("--cert", cert), content("--key", key));
@@ -142,7 +142,7 @@ final class Tls {
   /**
    * Returns the content of a file or pipe.
    *
-   * @throws CliFault if it cannot be read; the message names the flag and the file
+   * @throws CliException if it cannot be read; the message names the flag and the file
    */
   static byte[] read(String flag, Path file) {
     return Files.isRegularFile(file)
@@ -153,7 +153,7 @@ final class Tls {
   /**
    * Refuses a pipe for a client that opens the file by itself.
    *
-   * @throws CliFault if the file is a pipe
+   * @throws CliException if the file is a pipe
    */
   static void requireFile(String flag, @Nullable Path file) {
     if (file != null && !Files.isRegularFile(file)) {
@@ -165,11 +165,11 @@ final class Tls {
     try {
       return Files.readAllBytes(file);
     } catch (IOException e) {
-      throw badFile(flag, file, FileFault.reason(e));
+      throw badFile(flag, file, FileErrors.reason(e));
     }
   }
 
-  private static CliFault badFile(String flag, Path file, String why) {
-    return new CliFault(CliFault.USAGE, flag + " " + file + ": " + why);
+  private static CliException badFile(String flag, Path file, String why) {
+    return new CliException(CliException.USAGE, flag + " " + file + ": " + why);
   }
 }

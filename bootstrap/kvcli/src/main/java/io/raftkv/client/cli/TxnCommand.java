@@ -45,11 +45,11 @@ final class TxnCommand implements Runnable {
   public void run() {
     byte[] body = body();
     if (!JsonText.read(body).isObject()) {
-      throw new CliFault(
-          CliFault.USAGE, inputName() + " holds no JSON object; kvcli txn --help shows one");
+      throw new CliException(
+          CliException.USAGE, inputName() + " holds no JSON object; kvcli txn --help shows one");
     }
     JsonNode answer;
-    try (ServerCalls server = cli.connect()) {
+    try (HttpTransport server = cli.connect()) {
       answer = server.call("POST", "/txn", body).orFail().json();
     }
     if (cli.json()) {
@@ -84,7 +84,7 @@ final class TxnCommand implements Runnable {
       return "not found";
     }
     byte[] value = Base64.getDecoder().decode(result.path("value_base64").asText());
-    String shown = ShortText.of(value);
+    String shown = TerminalText.of(value);
     return "version "
         + result.path("version").asText()
         + ", "
@@ -99,13 +99,14 @@ final class TxnCommand implements Runnable {
 
   private byte[] body() {
     if ((input == null) == (file == null) || (input != null && !input.equals("-"))) {
-      throw new CliFault(CliFault.USAGE, "give one of --file PATH and -, which reads stdin");
+      throw new CliException(
+          CliException.USAGE, "give one of --file PATH and -, which reads stdin");
     }
     try {
       return file == null ? cli.in().readAllBytes() : Files.readAllBytes(file);
     } catch (IOException e) {
-      throw new CliFault(
-          CliFault.USAGE, inputName() + " could not be read: " + FileFault.reason(e));
+      throw new CliException(
+          CliException.USAGE, inputName() + " could not be read: " + FileErrors.reason(e));
     }
   }
 }

@@ -69,14 +69,14 @@ final class UserCommands {
   }
 
   /** Returns the URL path of the user with this name. */
-  static String userPath(ServerCalls server, String name) {
+  static String userPath(HttpTransport server, String name) {
     for (JsonNode user : server.call("GET", USERS, NOTHING).orFail().json()) {
       if (user.path("username").asText().equals(name)) {
-        return USERS + "/" + ServerCalls.escaped(user.path("id").asText());
+        return USERS + "/" + HttpTransport.escaped(user.path("id").asText());
       }
     }
-    throw new CliFault(
-        CliFault.REFUSED, "there is no user named " + name + "; see kvcli user list");
+    throw new CliException(
+        CliException.REFUSED, "there is no user named " + name + "; see kvcli user list");
   }
 
   static void printDone(KvCli cli, String name, String text) {
@@ -99,7 +99,7 @@ final class UserCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         JsonNode users = server.call("GET", USERS, NOTHING).orFail().json();
         if (cli.json()) {
           cli.print(KeyCommands.fields("users", users, "count", users.size()));
@@ -151,9 +151,9 @@ final class UserCommands {
     @Override
     public void run() {
       if (root != null && !scopes.isEmpty()) {
-        throw new CliFault(CliFault.USAGE, "give either --scope or --root");
+        throw new CliException(CliException.USAGE, "give either --scope or --root");
       }
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         byte[] body =
             JsonText.of(
                 KeyCommands.fields(
@@ -184,7 +184,7 @@ final class UserCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         var _ = server.call("DELETE", userPath(server, name), NOTHING).orFail();
       }
       printDone(cli, name, "Deleted user '" + name + "'");
@@ -207,7 +207,7 @@ final class UserCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         byte[] body = JsonText.of(KeyCommands.fields("role", role));
         var _ = server.call("PUT", userPath(server, name) + "/role", body).orFail();
       }
@@ -243,9 +243,10 @@ final class UserCommands {
     public void run() {
       int choices = (all ? 1 : 0) + (prefixes.isEmpty() ? 0 : 1) + (root == null ? 0 : 1);
       if (choices != 1) {
-        throw new CliFault(CliFault.USAGE, "give one or more of PREFIX, or --all, or --root");
+        throw new CliException(
+            CliException.USAGE, "give one or more of PREFIX, or --all, or --root");
       }
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         byte[] body =
             JsonText.of(
                 root == null
@@ -282,13 +283,13 @@ final class UserCommands {
 
     @Override
     public void run() {
-      try (ServerCalls server = cli.connect()) {
+      try (HttpTransport server = cli.connect()) {
         String user = name == null ? changeOwn(server) : changeOther(server, name);
         printDone(cli, user, "Changed the password of '" + user + "'; earlier tokens have ended");
       }
     }
 
-    private String changeOwn(ServerCalls server) {
+    private String changeOwn(HttpTransport server) {
       JsonNode me = server.call("GET", "/auth/me", NOTHING).orFail().json();
       String user = me.path("username").asText();
       String old = passwords.currentPassword(cli, user);
@@ -300,19 +301,19 @@ final class UserCommands {
       return user;
     }
 
-    private String changeOther(ServerCalls server, String user) {
+    private String changeOther(HttpTransport server, String user) {
       String path = userPath(server, user) + "/password";
       change(server, path, KeyCommands.fields("new_password", passwords.newPassword(cli, user)));
       return user;
     }
 
-    private static void change(ServerCalls server, String path, Map<String, Object> fields) {
+    private static void change(HttpTransport server, String path, Map<String, Object> fields) {
       var _ = server.call("PUT", path, JsonText.of(fields)).orFail();
     }
   }
 
   private static void toggle(KvCli cli, String name, String verb, String done) {
-    try (ServerCalls server = cli.connect()) {
+    try (HttpTransport server = cli.connect()) {
       var _ = server.call("POST", userPath(server, name) + "/" + verb, NOTHING).orFail();
     }
     printDone(cli, name, done + " user '" + name + "'");

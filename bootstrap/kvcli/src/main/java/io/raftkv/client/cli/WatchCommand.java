@@ -33,7 +33,7 @@ final class WatchCommand implements Runnable {
 
   private final KvCli cli;
   private long taken;
-  private @Nullable ChangeCommand command;
+  private @Nullable WatchExec command;
   private boolean hasCurrentKeys;
   private boolean hasSeenKey;
 
@@ -69,7 +69,7 @@ final class WatchCommand implements Runnable {
   @Option(
       names = "--exec",
       paramLabel = "COMMAND...",
-      preprocessor = ChangeCommand.RestOfLine.class,
+      preprocessor = WatchExec.RestOfLine.class,
       description = "run this command for each change; the last option, as it takes the whole line")
   private @Nullable List<String> exec;
 
@@ -101,19 +101,20 @@ final class WatchCommand implements Runnable {
   @Override
   public void run() {
     if (startRevision < 0 || (count != null && count <= 0)) {
-      throw new CliFault(CliFault.USAGE, "--start-revision and --count are positive numbers");
+      throw new CliException(
+          CliException.USAGE, "--start-revision and --count are positive numbers");
     }
     if (initial && startRevision > 0) {
-      throw new CliFault(CliFault.USAGE, "give one of --initial and --start-revision");
+      throw new CliException(CliException.USAGE, "give one of --initial and --start-revision");
     }
     if (key != null && !prefix.isEmpty()) {
-      throw new CliFault(CliFault.USAGE, "give one of KEY and --prefix");
+      throw new CliException(CliException.USAGE, "give one of KEY and --prefix");
     }
     if (stopOnError && exec == null) {
-      throw new CliFault(CliFault.USAGE, "--stop-on-error needs --exec after it");
+      throw new CliException(CliException.USAGE, "--stop-on-error needs --exec after it");
     }
     MirroredFile file = file();
-    command = exec == null ? null : new ChangeCommand(exec, cli.json(), cli.environment());
+    command = exec == null ? null : new WatchExec(exec, cli.json(), cli.environment());
     taken = 0;
     try (ChangeFeed changes = cli.changes();
         Interruption _ = Interruption.ofThisThread()) {
@@ -132,13 +133,14 @@ final class WatchCommand implements Runnable {
   private @Nullable MirroredFile file() {
     if (toFile == null) {
       if (mode != null || removesFile) {
-        throw new CliFault(CliFault.USAGE, "--mode and --remove-on-delete need --to-file");
+        throw new CliException(CliException.USAGE, "--mode and --remove-on-delete need --to-file");
       }
       return null;
     }
     if (key == null || key.isEmpty() || startRevision > 0 || !operations.isEmpty()) {
-      throw new CliFault(
-          CliFault.USAGE, "--to-file needs a KEY, and takes no --start-revision or --operations");
+      throw new CliException(
+          CliException.USAGE,
+          "--to-file needs a KEY, and takes no --start-revision or --operations");
     }
     return new MirroredFile(toFile, mode);
   }
@@ -150,7 +152,7 @@ final class WatchCommand implements Runnable {
       try {
         changes.read(wanted, (type, data) -> mirror(file, type, data));
         return;
-      } catch (CompactedFault behind) { // the file needs only the current value
+      } catch (CompactedException behind) { // the file needs only the current value
         cli.hint("The server no longer has all changes; reading the key again");
         RetriedCalls.pause(RESTART_MILLIS);
       }
@@ -181,7 +183,7 @@ final class WatchCommand implements Runnable {
   private boolean update(MirroredFile file, JsonNode change) {
     byte[] value = value(change);
     if (value == null && !removesFile) {
-      String shown = ShortText.printable(change.path("key").asText());
+      String shown = TerminalText.printable(change.path("key").asText());
       cli.hint("The key " + shown + " does not exist; " + file.path() + " stays as it is");
       return true;
     }
@@ -219,7 +221,7 @@ final class WatchCommand implements Runnable {
   }
 
   /** Runs the command for a change. Returns false if the user has ended the watch. */
-  private boolean run(ChangeCommand command, JsonNode change) {
+  private boolean run(WatchExec command, JsonNode change) {
     String failure;
     try {
       failure = command.run(change);
@@ -230,7 +232,7 @@ final class WatchCommand implements Runnable {
     if (failure != null) {
       String text = headline(change) + ": " + failure;
       if (stopOnError) {
-        throw new CliFault(CliFault.REFUSED, text);
+        throw new CliException(CliException.REFUSED, text);
       }
       cli.hint(text);
     }
@@ -241,7 +243,7 @@ final class WatchCommand implements Runnable {
   private static String headline(JsonNode change) {
     return change.path("operation").asText().toUpperCase(Locale.ROOT)
         + " "
-        + ShortText.printable(change.path("key").asText());
+        + TerminalText.printable(change.path("key").asText());
   }
 
   private static String text(JsonNode change) {
@@ -251,7 +253,7 @@ final class WatchCommand implements Runnable {
       line.append(" (").append(value.length).append(" bytes)");
     }
     line.append(" revision ").append(change.path("revision").asText());
-    String shown = value == null ? null : ShortText.of(value);
+    String shown = value == null ? null : TerminalText.of(value);
     return (shown == null ? line : line.append(": ").append(shown)).toString();
   }
 

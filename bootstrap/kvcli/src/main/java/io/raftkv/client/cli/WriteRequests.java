@@ -30,7 +30,7 @@ final class WriteRequests {
   /**
    * Returns the requests for the keys.
    *
-   * @throws CliFault if the server would refuse a key
+   * @throws CliException if the server would refuse a key
    */
   static List<Request> of(List<KeyState> keys, ImportLimits limits) {
     WriteRequests all = new WriteRequests(limits);
@@ -47,7 +47,7 @@ final class WriteRequests {
   private void add(KeyState key) {
     String objection = limits.objection(key);
     if (objection != null) {
-      throw new CliFault(CliFault.REFUSED, "the key " + key.name() + " " + objection);
+      throw new CliException(CliException.REFUSED, "the key " + key.name() + " " + objection);
     }
     byte[] operation = operation(key);
     boolean isBatched =
@@ -78,7 +78,7 @@ final class WriteRequests {
   }
 
   private static Request byPath(KeyState key) {
-    String path = "/keys/" + ServerCalls.escaped(key.key().toStringUtf8());
+    String path = "/keys/" + HttpTransport.escaped(key.key().toStringUtf8());
     ByteString value = key.value();
     if (value == null) {
       return new Request("DELETE", path, ByteString.EMPTY, List.of(key));

@@ -89,7 +89,7 @@ final class AccountCommandsTest {
   void loginNeedsATerminalOrPasswordStdin() throws IOException {
     answerWith(SESSION);
     Ended ended = cli("secret", "login", "ann");
-    assertEquals(CliFault.USAGE, ended.code());
+    assertEquals(CliException.USAGE, ended.code());
     assertTrue(ended.err().contains("--password-stdin"), ended.err());
     assertEquals(List.of(), server.requests());
   }
@@ -99,7 +99,7 @@ final class AccountCommandsTest {
   void refusesAnEmptyPassword(String input) throws IOException {
     answerWith(SESSION);
     Ended ended = cli(input, "login", "ann", "--password-stdin");
-    assertEquals(CliFault.USAGE, ended.code());
+    assertEquals(CliException.USAGE, ended.code());
     assertEquals(List.of(), server.requests());
   }
 
@@ -109,7 +109,7 @@ final class AccountCommandsTest {
     assertEquals(0, cli("säcret \r\nmore", "login", "ann", "--password-stdin").code());
     assertTrue(server.requests().getFirst().endsWith("\"password\":\"säcret \"}"));
     Ended ended = cli("x".repeat(5_000), "login", "ann", "--password-stdin");
-    assertEquals(CliFault.USAGE, ended.code());
+    assertEquals(CliException.USAGE, ended.code());
     assertFalse(ended.err().contains("xx"), ended.err());
   }
 
@@ -126,7 +126,7 @@ final class AccountCommandsTest {
         server.requests());
     typed.addAll(List.of("one password", "another"));
     Ended ended = cli("", "user", "add", "ann", "--role", "write");
-    assertEquals(CliFault.USAGE, ended.code());
+    assertEquals(CliException.USAGE, ended.code());
     assertTrue(ended.err().contains("the two passwords differ"), ended.err());
     assertEquals(1, server.requests().size());
   }
@@ -289,7 +289,7 @@ final class AccountCommandsTest {
       })
   void reportsUsageErrorsInOneLine(String line, String expected) {
     Ended ended = cli("", line.split(" "));
-    assertEquals(CliFault.USAGE, ended.code(), ended.toString());
+    assertEquals(CliException.USAGE, ended.code(), ended.toString());
     assertEquals("", ended.out());
     assertEquals(1, ended.err().lines().count(), ended.err());
     assertTrue(ended.err().contains(expected), ended.err());

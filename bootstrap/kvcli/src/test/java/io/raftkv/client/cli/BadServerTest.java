@@ -107,14 +107,14 @@ final class BadServerTest {
   void namesTheReasonOfEachServer() throws IOException {
     try (CannedServer bad = CannedServer.answering(_ -> refusal("removed"))) {
       Ended ended = cli("127.0.0.1:1," + address(bad), "put", "k", "v");
-      assertEquals(CliFault.REFUSED, ended.code(), ended.toString());
+      assertEquals(CliException.REFUSED, ended.code(), ended.toString());
       assertEquals(
           "Error: no server has done it: http://"
               + address(bad)
               + ": not here; could not reach http://127.0.0.1:1; is the server up?\n",
           ended.err());
       Ended none = cli("127.0.0.1:1,127.0.0.1:2", "put", "k", "v");
-      assertEquals(CliFault.UNREACHABLE, none.code(), none.toString());
+      assertEquals(CliException.UNREACHABLE, none.code(), none.toString());
     }
   }
 
@@ -135,7 +135,7 @@ final class BadServerTest {
     String page = "<html><title>Intranet</title></html>";
     try (CannedServer other = CannedServer.answering(_ -> new Reply(200, page, true))) {
       Ended ended = cli(address(other), line.split(" "));
-      assertEquals(CliFault.UNREACHABLE, ended.code(), ended.toString());
+      assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
       assertEquals("", ended.out());
       assertTrue(
           ended.err().startsWith("Error: http://" + address(other) + " is not a RaftKV server"));

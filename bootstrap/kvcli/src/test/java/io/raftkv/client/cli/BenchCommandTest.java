@@ -86,7 +86,8 @@ final class BenchCommandTest {
                     ? new Reply(503, "{\"code\":\"no_leader\"}")
                     : Reply.ok("{}"))) {
       Ended ended = cli(server, "bench", "--ops", "10", "--reads", "0");
-      assertEquals(new Ended(CliFault.REFUSED, ended.out(), "Error: 10 requests failed\n"), ended);
+      assertEquals(
+          new Ended(CliException.REFUSED, ended.out(), "Error: 10 requests failed\n"), ended);
       assertTrue(ended.out().contains("error  503 no_leader  10"), ended.out());
       assertTrue(server.requests().getLast().contains("\"op\":\"delete\""));
     }
@@ -95,7 +96,7 @@ final class BenchCommandTest {
   @Test
   void failsIfNoServerIsReachable() {
     Ended ended = Ended.of(Map.of("RAFTKV_SERVER", "127.0.0.1:1"), "bench", "--ops", "1");
-    assertEquals(CliFault.UNREACHABLE, ended.code(), ended.toString());
+    assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
     assertEquals(1, ended.err().lines().count(), ended.err());
   }
 
@@ -114,7 +115,7 @@ final class BenchCommandTest {
   void refusesInvalidOptions(String options) throws IOException {
     try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
       Ended ended = cli(server, ("bench " + options).split(" ", -1));
-      assertEquals(CliFault.USAGE, ended.code(), ended.toString());
+      assertEquals(CliException.USAGE, ended.code(), ended.toString());
       assertEquals(List.of(), server.requests());
     }
   }

@@ -62,7 +62,7 @@ final class ClusterCommandsTest {
     assertEquals(
         new Ended(0, leader + "\n", ""), runWithAnswer(leader, "--json", "cluster", "leader"));
     Ended none = runWithAnswer("{\"leader\":\"\",\"leader_id\":\"\"}", "cluster", "leader");
-    assertEquals(CliFault.REFUSED, none.code());
+    assertEquals(CliException.REFUSED, none.code());
     assertTrue(none.err().startsWith("Error: no leader is known"), none.err());
   }
 
@@ -172,7 +172,7 @@ final class ClusterCommandsTest {
       assertEquals(List.of("POST /txn " + body, "POST /txn " + body), server.requests());
     }
     Ended not = runWithAnswer("{\"succeeded\":false,\"revision\":7,\"results\":[]}", "txn", "-");
-    assertEquals(CliFault.USAGE, not.code()); // standard input is empty
+    assertEquals(CliException.USAGE, not.code()); // standard input is empty
     try (CannedServer server =
         CannedServer.http("127.0.0.1", "{\"succeeded\":false,\"revision\":7,\"results\":[]}")) {
       Ended ended = cli(server, body, "txn", "-");
@@ -194,7 +194,7 @@ final class ClusterCommandsTest {
       })
   void reportsUsageErrorsInOneLine(String line, String expected) throws IOException {
     Ended ended = runWithAnswer("{}", line.split(" "));
-    assertEquals(CliFault.USAGE, ended.code(), ended.toString());
+    assertEquals(CliException.USAGE, ended.code(), ended.toString());
     assertEquals(1, ended.err().lines().count(), ended.err());
     assertTrue(ended.err().contains(expected), ended.err());
   }

@@ -67,6 +67,6 @@ final class CompletionCommandTest {
     assertTrue(zsh.out().contains("bashcompinit"), zsh.out());
     assertEquals(0, zsh.code(), zsh.toString());
     assertTrue(zsh.out().endsWith(Ended.of(Map.of(), "completion", "bash").out()));
-    assertEquals(CliFault.USAGE, Ended.of(Map.of(), "completion", "fish").code());
+    assertEquals(CliException.USAGE, Ended.of(Map.of(), "completion", "fish").code());
   }
 }

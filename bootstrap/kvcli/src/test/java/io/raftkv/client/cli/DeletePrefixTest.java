@@ -42,7 +42,7 @@ final class DeletePrefixTest {
   @Test
   void deletesOverGrpc() {
     try (FakeRaftKv fake = FakeRaftKv.start();
-        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcFaults("here"))) {
+        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"))) {
       for (String key : List.of("a/1", "a/2", "b")) {
         keys.put(key, new byte[] {1}, null);
       }
@@ -64,7 +64,7 @@ final class DeletePrefixTest {
   void refusesWhatMayDeleteTooMuch(String line, String reason) throws IOException {
     try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
       assertEquals(
-          new Ended(CliFault.USAGE, "", "Error: " + reason + "\n"),
+          new Ended(CliException.USAGE, "", "Error: " + reason + "\n"),
           Ended.of(environment(server.port()), line.split(" ")));
       assertEquals(List.of(), server.requests());
     }
@@ -76,7 +76,7 @@ final class DeletePrefixTest {
     try (CannedServer old =
         CannedServer.answering(request -> new CannedServer.Reply(405, refusal))) {
       Ended ended = Ended.of(environment(old.port()), "delete", "--prefix", "a");
-      assertEquals(CliFault.REFUSED, ended.code());
+      assertEquals(CliException.REFUSED, ended.code());
       assertTrue(ended.err().contains("needs RaftKV 1.0.0 or newer"), ended.err());
     }
     Server old =
@@ -86,7 +86,7 @@ final class DeletePrefixTest {
     try {
       Ended ended =
           Ended.of(environment(old.getPort()), "--protocol", "grpc", "delete", "--prefix", "a");
-      assertEquals(CliFault.REFUSED, ended.code(), ended.err());
+      assertEquals(CliException.REFUSED, ended.code(), ended.err());
       assertTrue(ended.err().contains("needs RaftKV 1.0.0 or newer"), ended.err());
     } finally {
       var _ = old.shutdownNow();

@@ -74,7 +74,7 @@ final class EtcdExportTest {
       StepProgress progress = new StepProgress(EtcdImportTest.quiet(server));
       CopiedLeases leases = new CopiedLeases(raftkv, etcd, System::nanoTime);
       CopyWriter writer = new CopyWriter(etcd, leases, signals, progress);
-      CopyFollower follower = new CopyFollower(raftkv, "", writer, signals, progress, 9);
+      MirrorTail follower = new MirrorTail(raftkv, "", writer, signals, progress, 9);
       signals.add(new StopSignals.Signal("INT"));
       assertEquals(12, follower.run());
       assertEquals(List.of("d=4"), fake.content());

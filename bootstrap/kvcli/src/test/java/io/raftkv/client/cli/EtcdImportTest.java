@@ -99,7 +99,7 @@ final class EtcdImportTest {
                 .with(binary, "", 0);
         CannedServer server = CannedServer.http("127.0.0.1", STORED)) {
       Ended ended = cli(server, "import", "--from-etcd", etcd.url(), "--no-follow");
-      assertEquals(CliFault.REFUSED, ended.code());
+      assertEquals(CliException.REFUSED, ended.code());
       String batch = String.join("", batches(server));
       assertTrue(batch.endsWith("{'op':'put','key_base64':'/w==','value':''}]}"), batch);
       assertTrue(
@@ -194,12 +194,12 @@ final class EtcdImportTest {
   }
 
   /** A follower between a fake etcd and a server with prepared answers. */
-  private static CopyFollower follower(
+  private static MirrorTail follower(
       EtcdStore etcd, RaftKvStore server, StopSignals signals, KvCli cli) {
     StepProgress progress = new StepProgress(cli);
     CopiedLeases leases = new CopiedLeases(etcd, server, System::nanoTime);
     CopyWriter writer = new CopyWriter(server, leases, signals, progress);
-    return new CopyFollower(etcd, "", writer, signals, progress, 7);
+    return new MirrorTail(etcd, "", writer, signals, progress, 7);
   }
 
   static EtcdStore connect(FakeEtcd fake) {
@@ -238,7 +238,7 @@ final class EtcdImportTest {
                 signals.add(new StopSignals.Signal("INT"));
               })
           .answering((_, to) -> to.onNext(FakeEtcd.progress(12)));
-      CopyFollower follower = follower(etcd, server, signals, quiet(raftkv));
+      MirrorTail follower = follower(etcd, server, signals, quiet(raftkv));
       assertEquals(12, follower.run());
       assertEquals(3, follower.changes());
       String all = String.join("", batches(raftkv));
@@ -259,10 +259,10 @@ final class EtcdImportTest {
             to.onNext(FakeEtcd.put("a", "1", 8));
             to.onError(Status.PERMISSION_DENIED.asException());
           });
-      CopyFollower follower = follower(etcd, server, signals, quiet(raftkv));
+      MirrorTail follower = follower(etcd, server, signals, quiet(raftkv));
       // Both wait in the queue, so that the follower finds no pause between them.
       List.of(signals.take(), signals.take()).forEach(signals::add);
-      assertThrows(CliFault.class, follower::run);
+      assertThrows(CliException.class, follower::run);
       assertEquals(List.of("{'operations':[{'op':'put','key':'a','value':'1'}]}"), batches(raftkv));
     }
   }
@@ -290,9 +290,9 @@ final class EtcdImportTest {
           (_, to) ->
               to.onNext(
                   WatchResponse.newBuilder().setCanceled(true).setCompactRevision(30).build()));
-      CopyFollower follower = follower(etcd, server, signals, quiet(raftkv));
-      CliFault fault = assertThrows(CliFault.class, follower::run);
-      assertEquals(CliFault.REFUSED, fault.exitCode());
+      MirrorTail follower = follower(etcd, server, signals, quiet(raftkv));
+      CliException fault = assertThrows(CliException.class, follower::run);
+      assertEquals(CliException.REFUSED, fault.exitCode());
       assertTrue(fault.text().contains("has compacted changes"), fault.text());
     }
   }
@@ -303,7 +303,7 @@ final class EtcdImportTest {
     stopped.close();
     try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
       Ended ended = cli(server, "import", "--from-etcd", stopped.url());
-      assertEquals(CliFault.UNREACHABLE, ended.code(), ended.toString());
+      assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
       assertTrue(ended.err().contains("could not reach etcd at " + stopped.url()), ended.err());
     }
   }

@@ -114,8 +114,8 @@ final class EtcdSnapshotTest {
 
   private void assertRefused(byte[] content, String reason) throws IOException {
     Files.write(file, content);
-    CliFault fault = assertThrows(CliFault.class, () -> EtcdSnapshot.open(cli, file));
-    assertEquals(CliFault.USAGE, fault.exitCode());
+    CliException fault = assertThrows(CliException.class, () -> EtcdSnapshot.open(cli, file));
+    assertEquals(CliException.USAGE, fault.exitCode());
     assertTrue(fault.text().startsWith(file + " cannot be imported: " + reason), fault.text());
   }
 
@@ -152,7 +152,7 @@ final class EtcdSnapshotTest {
       Files.write(file, damaged);
       try (EtcdSnapshot snapshot = EtcdSnapshot.open(cli, file)) {
         var _ = content(snapshot, "");
-      } catch (CliFault expected) {
+      } catch (CliException expected) {
         refused++;
       } catch (RuntimeException e) {
         throw new AssertionError("seed " + seed, e);

@@ -64,7 +64,7 @@ final class ExportImportTest {
       assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
       assertEquals(new Ended(0, LINES, ""), cli(server, "export", "--prefix", "p", "-"));
       Ended again = cli(server, "export", "--prefix", "p", file.toString());
-      assertEquals(CliFault.USAGE, again.code());
+      assertEquals(CliException.USAGE, again.code());
       assertTrue(again.err().contains("exists; name another file, or replace it with --force"));
       Ended json = cli(server, "--json", "export", "--prefix", "p", "--force", file.toString());
       assertEquals(
@@ -81,7 +81,7 @@ final class ExportImportTest {
     try (CannedServer server =
         CannedServer.answering(_ -> Reply.ok(initial("a", "\"value\":\"x\"", 1)))) {
       Ended ended = cli(server, "export", folder.resolve("keys.jsonl").toString());
-      assertEquals(CliFault.UNREACHABLE, ended.code(), ended.toString());
+      assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
       assertTrue(ended.err().contains("was lost; try again"), ended.err());
     }
     try (var left = Files.list(folder)) {
@@ -136,7 +136,7 @@ final class ExportImportTest {
               + file
               + "\n",
           ended.err());
-      assertEquals(CliFault.REFUSED, ended.code());
+      assertEquals(CliException.REFUSED, ended.code());
       assertEquals(3, server.writes().size());
     }
   }
@@ -193,7 +193,7 @@ final class ExportImportTest {
     Path file = Files.writeString(folder.resolve("keys.jsonl"), LINES + line + "\n" + LINES);
     try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
       Ended ended = cli(server, "import", file.toString());
-      assertEquals(CliFault.USAGE, ended.code(), ended.toString());
+      assertEquals(CliException.USAGE, ended.code(), ended.toString());
       assertEquals(1, ended.err().lines().count(), ended.err());
       assertTrue(ended.err().contains("line 5 of " + file + ": " + expected), ended.err());
       assertTrue(ended.err().endsWith("; nothing was written\n"), ended.err());

@@ -18,7 +18,7 @@ final class GrpcChangesTest {
   private final FakeRaftKv server = FakeRaftKv.start();
 
   private GrpcChanges changes() {
-    return new GrpcChanges(server.client(), new GrpcFaults("it"), Duration.ofSeconds(10));
+    return new GrpcChanges(server.client(), new GrpcErrors("it"), Duration.ofSeconds(10));
   }
 
   private void put(String... keys) {
@@ -55,8 +55,8 @@ final class GrpcChangesTest {
     server.compact(3);
     try (server;
         GrpcChanges changes = changes()) {
-      CliFault fault =
-          assertThrows(CliFault.class, () -> changes.read(FROM_FIRST_REVISION, (_, _) -> true));
+      CliException fault =
+          assertThrows(CliException.class, () -> changes.read(FROM_FIRST_REVISION, (_, _) -> true));
       assertTrue(
           String.valueOf(fault.getMessage()).contains("--start-revision "), fault.getMessage());
     }
@@ -69,7 +69,7 @@ final class GrpcChangesTest {
     try (server;
         GrpcChanges changes = changes()) {
       assertThrows(
-          CliFault.class,
+          CliException.class,
           () ->
               changes.read(
                   FROM_FIRST_REVISION,

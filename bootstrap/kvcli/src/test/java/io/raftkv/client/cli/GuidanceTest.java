@@ -21,7 +21,7 @@ final class GuidanceTest {
   void namesTheCommandThatOtherToolsCallDifferently(String typed, String command) {
     assertEquals(
         new Ended(
-            CliFault.USAGE,
+            CliException.USAGE,
             "",
             "Error: unknown command "
                 + typed
@@ -62,7 +62,7 @@ final class GuidanceTest {
       for (String command : new String[] {"get", "watch"}) {
         assertEquals(
             new Ended(
-                CliFault.NOT_AUTHORISED,
+                CliException.NOT_AUTHORISED,
                 "",
                 "Error: no credentials; log in with: export RAFTKV_TOKEN=$(kvcli login NAME), or"
                     + " set RAFTKV_API_KEY\n"),

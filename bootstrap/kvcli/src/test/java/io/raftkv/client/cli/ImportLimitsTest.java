@@ -66,7 +66,7 @@ final class ImportLimitsTest {
     String lines = line("a", "1").repeat(600) + line(key, "v".repeat(bytes));
     try (CannedServer server = CannedServer.http("127.0.0.1", SMALL)) {
       Ended ended = importing(server, lines);
-      assertEquals(CliFault.REFUSED, ended.code());
+      assertEquals(CliException.REFUSED, ended.code());
       assertTrue(ended.err().startsWith("Error: the key " + key + " " + reason), ended.err());
       assertEquals(ended, importing(server, lines, "--dry-run"));
       assertEquals(List.of(), server.writes());

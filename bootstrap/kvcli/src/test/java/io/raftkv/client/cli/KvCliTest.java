@@ -48,7 +48,7 @@ final class KvCliTest {
    * sent.
    */
   private String refused(Ended ended) {
-    assertEquals(CliFault.USAGE, ended.code(), ended.toString());
+    assertEquals(CliException.USAGE, ended.code(), ended.toString());
     assertEquals("", ended.out());
     assertEquals(1, ended.err().lines().count(), ended.err());
     assertTrue(ended.err().startsWith("Error: "), ended.err());
@@ -76,11 +76,11 @@ final class KvCliTest {
     assertEquals(before, cli("get", "k", "--json"));
     assertEquals(before, cli("get", "--json", "k"));
     Ended elsewhere = cli("get", "k", "--server", "127.0.0.1:1");
-    assertEquals(CliFault.UNREACHABLE, elsewhere.code());
+    assertEquals(CliException.UNREACHABLE, elsewhere.code());
     assertTrue(elsewhere.err().contains("127.0.0.1:1"), elsewhere.err());
     assertEquals(elsewhere, cli("--server", "127.0.0.1:2", "get", "k", "--server", "127.0.0.1:1"));
     Ended soon = cli("cluster", "nodes", "--timeout", "soon");
-    assertEquals(CliFault.USAGE, soon.code());
+    assertEquals(CliException.USAGE, soon.code());
     assertTrue(soon.err().contains("--timeout must be"), soon.err());
     assertEquals(0, cli("put", "k", "--", "--json").code());
     assertTrue(server.requests().contains("PUT /keys/k --json"), server.requests().toString());
@@ -144,11 +144,11 @@ final class KvCliTest {
         CannedServer.answering(request -> new CannedServer.Reply(status, "<h1>Sorry</h1>"))) {
       String address = "127.0.0.1:" + proxy.port();
       Ended write = cli("--server", address, "put", "k", "v");
-      assertEquals(CliFault.UNREACHABLE, write.code(), write.toString());
+      assertEquals(CliException.UNREACHABLE, write.code(), write.toString());
       assertTrue(write.err().contains("answered with " + status), write.err());
       assertTrue(write.err().contains("may or may not have been applied"), write.err());
       Ended read = cli("--server", address, "get", "k");
-      assertEquals(CliFault.REFUSED, read.code(), read.toString());
+      assertEquals(CliException.REFUSED, read.code(), read.toString());
       assertFalse(read.err().contains("may or may not"), read.err());
     }
   }
@@ -168,15 +168,15 @@ final class KvCliTest {
     try (FakeRaftKv fake = FakeRaftKv.start();
         GrpcKeys keys =
             new GrpcKeys(
-                fake.clientBuilder().retry(RetryPolicy.NONE).build(), new GrpcFaults("here"))) {
+                fake.clientBuilder().retry(RetryPolicy.NONE).build(), new GrpcErrors("here"))) {
       byte[] value = {1};
       fake.loseNextAnswers(1); // the status is UNAVAILABLE, without the server's ErrorInfo
-      CliFault lost = assertThrows(CliFault.class, () -> keys.put("k", value, null));
-      assertEquals(CliFault.UNREACHABLE, lost.exitCode());
+      CliException lost = assertThrows(CliException.class, () -> keys.put("k", value, null));
+      assertEquals(CliException.UNREACHABLE, lost.exitCode());
       assertTrue(lost.text().contains("may or may not have been done"), lost.text());
       fake.failNext(1);
-      CliFault refused = assertThrows(CliFault.class, () -> keys.put("k", value, null));
-      assertEquals(CliFault.REFUSED, refused.exitCode(), refused.text());
+      CliException refused = assertThrows(CliException.class, () -> keys.put("k", value, null));
+      assertEquals(CliException.REFUSED, refused.exitCode(), refused.text());
     }
   }
 
@@ -184,7 +184,7 @@ final class KvCliTest {
   void reportsAnUnknownHostName() {
     // The label is longer than DNS allows, so no name server is asked.
     Ended ended = cli("--server", "a".repeat(64) + ".invalid", "get", "k");
-    assertEquals(CliFault.UNREACHABLE, ended.code());
+    assertEquals(CliException.UNREACHABLE, ended.code());
     assertTrue(ended.err().contains("no host of that name is known"), ended.err());
   }
 
@@ -222,7 +222,7 @@ final class KvCliTest {
   void reportsAPortThatDoesNotServeGrpc() {
     for (String line : List.of("get k", "put k v", "watch --timeout 2s")) {
       Ended ended = cli(("--protocol grpc " + line).split(" "));
-      assertEquals(CliFault.UNREACHABLE, ended.code(), ended.toString());
+      assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
       assertEquals(
           "Error: could not reach 127.0.0.1:"
               + server.port()
@@ -262,7 +262,7 @@ final class KvCliTest {
           }
         };
     Ended ended = Ended.of(broken, Map.of(), "put", "k", "-");
-    assertEquals(CliFault.REFUSED, ended.code());
+    assertEquals(CliException.REFUSED, ended.code());
     assertEquals(1, ended.err().lines().count(), ended.err());
     assertTrue(ended.err().contains("java.lang.IllegalStateException at "), ended.err());
     assertFalse(ended.err().contains("tell-nobody"), ended.err());

@@ -78,7 +78,7 @@ final class LockedProcessesTest {
   void aLostLockEndsAllProcesses(String start) throws IOException {
     losesLock = true;
     Ended ended = run(start + "; exec sleep 60", "lock");
-    assertEquals(CliFault.REFUSED, ended.code(), ended.toString());
+    assertEquals(CliException.REFUSED, ended.code(), ended.toString());
     assertTrue(ended.err().contains("is lost"), ended.err());
     assertEquals(List.of(false), releases);
   }
@@ -108,7 +108,7 @@ final class LockedProcessesTest {
   void aLostLockEndsACommandThatIgnoredASignal() throws IOException {
     losesLock = true;
     String script = "trap '' TERM; kill -TERM $PPID; " + CHILD + "; exec sleep 60";
-    assertEquals(CliFault.REFUSED, run(script, "lock").code());
+    assertEquals(CliException.REFUSED, run(script, "lock").code());
     assertEquals(List.of(false), releases);
   }
 

@@ -97,7 +97,7 @@ final class PipeInputTest {
               return Reply.ok("{}");
             })) {
       Ended ended = cli(server, "", "import", file.toString());
-      assertEquals(CliFault.REFUSED, ended.code(), ended.toString());
+      assertEquals(CliException.REFUSED, ended.code(), ended.toString());
       assertTrue(ended.err().contains("changed during the import, from 20000 to"), ended.err());
     }
   }

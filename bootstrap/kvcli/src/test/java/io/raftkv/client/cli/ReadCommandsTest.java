@@ -83,7 +83,7 @@ final class ReadCommandsTest {
       assertEquals("GET /keys?limit=1000&prefix=&cursor= ", server.requests().getFirst());
       assertEquals(0, Ended.of(environment, "list", "a/").code());
       assertEquals("GET /keys?limit=1000&prefix=a%2F&cursor= ", server.requests().getLast());
-      assertEquals(CliFault.USAGE, Ended.of(environment, "list", "a", "--prefix", "b").code());
+      assertEquals(CliException.USAGE, Ended.of(environment, "list", "a", "--prefix", "b").code());
     }
     String keys = "\"k\",".repeat(1_000) + "\"k\"";
     try (CannedServer server =
@@ -114,10 +114,10 @@ final class ReadCommandsTest {
           Ended.of(environment, "delete", "a", "b"));
     }
     try (FakeRaftKv fake = FakeRaftKv.start();
-        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcFaults("here"))) {
+        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"))) {
       keys.put("k", new byte[] {1}, null);
       keys.put("k", new byte[] {2}, null);
-      KeyServer.Found found = Objects.requireNonNull(keys.get("k", true, 0));
+      KvTransport.Found found = Objects.requireNonNull(keys.get("k", true, 0));
       assertEquals(2, found.version());
       assertEquals(found.version(), keys.compareAndSwap("k", found.version(), "x") - 1);
       assertNull(keys.get("other", false, 0));
@@ -170,10 +170,10 @@ final class ReadCommandsTest {
           json);
     }
     try (FakeRaftKv fake = FakeRaftKv.start();
-        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcFaults("here"))) {
+        GrpcKeys keys = new GrpcKeys(fake.client(), new GrpcErrors("here"))) {
       keys.put("k", new byte[] {1}, null);
       keys.put("l", new byte[] {2}, null);
-      KeyServer.Listing found = keys.list("", 1, false, true);
+      KvTransport.Listing found = keys.list("", 1, false, true);
       assertEquals(ByteSequence.of(new byte[] {1}), found.values().getFirst().value());
       assertTrue(found.hasMore());
     }

@@ -109,7 +109,7 @@ final class RoleCommandsTest {
   })
   void refusesBadOptionsBeforeAnyChange(String line, String message) throws IOException {
     Ended ended = cli(line);
-    assertEquals(CliFault.USAGE, ended.code());
+    assertEquals(CliException.USAGE, ended.code());
     assertTrue(ended.err().contains(message), ended.err());
     assertEquals(List.of(), changes);
   }

@@ -54,10 +54,10 @@ final class ServerAddressTest {
         "ftp://host:80     | must be http or https",
       })
   void refusesInvalidAddressesWithAReason(String text, String expected) {
-    CliFault fault =
+    CliException fault =
         assertThrows(
-            CliFault.class, () -> ServerAddress.list("RAFTKV_SERVER", text, false, 8080), text);
-    assertEquals(CliFault.USAGE, fault.exitCode());
+            CliException.class, () -> ServerAddress.list("RAFTKV_SERVER", text, false, 8080), text);
+    assertEquals(CliException.USAGE, fault.exitCode());
     assertTrue(fault.text().startsWith("RAFTKV_SERVER must be host:port, not \""), fault.text());
     assertTrue(fault.text().contains(expected), fault.text());
   }
@@ -67,6 +67,6 @@ final class ServerAddressTest {
     assertEquals(
         List.of(URI.create("https://a:1"), URI.create("https://b:8080")),
         ServerAddress.list("--server", "a:1,https://b", true, 8080));
-    assertThrows(CliFault.class, () -> ServerAddress.list("--server", "http://a", true, 8080));
+    assertThrows(CliException.class, () -> ServerAddress.list("--server", "http://a", true, 8080));
   }
 }

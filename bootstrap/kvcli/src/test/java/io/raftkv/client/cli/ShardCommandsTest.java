@@ -79,7 +79,7 @@ final class ShardCommandsTest {
         arguments[2 + i] = wrong.get(i);
       }
       Ended ended = run(SHARDS, arguments);
-      assertEquals(CliFault.USAGE, ended.code());
+      assertEquals(CliException.USAGE, ended.code());
       assertTrue(ended.err().contains("give one of PREFIX, and --from with --to"), ended.err());
     }
   }
@@ -135,7 +135,7 @@ final class ShardCommandsTest {
         "keep-together a --remove --own-shard"
       })
   void refusesContradictions(String line) throws IOException {
-    assertEquals(CliFault.USAGE, run("{}", ("shard " + line).split(" ", -1)).code());
+    assertEquals(CliException.USAGE, run("{}", ("shard " + line).split(" ", -1)).code());
   }
 
   @Test

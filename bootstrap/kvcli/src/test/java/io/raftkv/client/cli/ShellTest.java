@@ -65,7 +65,7 @@ final class ShellTest {
             request ->
                 request.startsWith("GET") ? new Reply(404, "{\"error\":\"no\"}") : Reply.ok(""))) {
       Ended ended = script(server, "get a\nfrob\nput b 1\nexit\nput c 1\n");
-      assertEquals(CliFault.REFUSED, ended.code(), ended.toString());
+      assertEquals(CliException.REFUSED, ended.code(), ended.toString());
       assertEquals("Put key 'b' (1 bytes)\n", ended.out());
       assertEquals("Error: no\nError: unknown command frob; see kvcli --help\n", ended.err());
       assertEquals(List.of("GET /keys/a ", "PUT /keys/b 1"), server.requests());
@@ -102,7 +102,7 @@ final class ShellTest {
       assertTrue(script(server, "help cluster join\n").out().contains("kvcli cluster join"));
       for (String line : List.of("put a 'b", "put a \\", "shell", "--json")) {
         Ended ended = script(server, line + "\n");
-        assertEquals(CliFault.USAGE, ended.code(), ended.toString());
+        assertEquals(CliException.USAGE, ended.code(), ended.toString());
         assertEquals(1, ended.err().lines().count(), ended.err());
       }
       assertEquals(List.of(), server.requests());

@@ -152,7 +152,7 @@ final class TlsTest {
     KvCli shell = new KvCli(InputStream.nullInputStream(), out, out, ask -> null, environment);
     assertTrue(shell.becomeShell());
     ShellLines lines = new ShellLines(shell, shell.commands());
-    assertEquals(CliFault.UNREACHABLE, lines.run("get k"));
+    assertEquals(CliException.UNREACHABLE, lines.run("get k"));
     Files.copy(folder.resolve("server.crt"), authorities, REPLACE_EXISTING);
     assertEquals(0, lines.run("get k"));
     shell.endShell();
@@ -177,7 +177,7 @@ final class TlsTest {
   void sendsNothingToAnUntrustedServer() {
     Ended ended =
         Ended.of(Map.of(), "--server", "https://127.0.0.1:" + server.port(), "put", "k", "secret");
-    assertEquals(CliFault.UNREACHABLE, ended.code());
+    assertEquals(CliException.UNREACHABLE, ended.code());
     assertEquals(1, ended.err().lines().count(), ended.err());
     assertTrue(
         ended.err().startsWith("Error: the TLS handshake with https://127.0.0.1:"), ended.err());
@@ -187,7 +187,7 @@ final class TlsTest {
   @Test
   void failsWithoutTheClientCertificate() {
     Ended ended = get("--tls", "--ca-cert", file("server.crt"));
-    assertEquals(CliFault.UNREACHABLE, ended.code(), ended.toString());
+    assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
     assertEquals(1, ended.err().lines().count(), ended.err());
     assertEquals(List.of(), server.requests());
   }
@@ -215,7 +215,7 @@ final class TlsTest {
                 return null;
               });
       Ended ended = get("--tls", "--server", "127.0.0.1:" + plain.getLocalPort());
-      assertEquals(CliFault.UNREACHABLE, ended.code(), ended.toString());
+      assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
       assertTrue(ended.err().startsWith("Error: TLS with https://127.0.0.1:"), ended.err());
       served.get();
     }
@@ -245,7 +245,7 @@ final class TlsTest {
               file("server.crt"),
               "--server",
               "127.0.0.1:" + plain.getLocalPort());
-      assertEquals(CliFault.UNREACHABLE, ended.code(), ended.toString());
+      assertEquals(CliException.UNREACHABLE, ended.code(), ended.toString());
       assertTrue(ended.err().contains("was lost; if the server requires"), ended.err());
       assertTrue(ended.err().contains("see --cert"), ended.err());
       served.get();
@@ -253,7 +253,7 @@ final class TlsTest {
   }
 
   private static void assertUsageError(Ended ended, String expected) {
-    assertEquals(CliFault.USAGE, ended.code(), ended.toString());
+    assertEquals(CliException.USAGE, ended.code(), ended.toString());
     assertEquals(1, ended.err().lines().count(), ended.err());
     assertTrue(ended.err().contains(expected), ended.err());
   }

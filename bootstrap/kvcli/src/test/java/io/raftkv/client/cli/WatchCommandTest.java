@@ -105,19 +105,20 @@ final class WatchCommandTest {
       Supplier<HttpClient> clients =
           () -> {
             if (reads.incrementAndGet() == 3) {
-              throw new CliFault(CliFault.USAGE, "the key does not fit the certificate yet");
+              throw new CliException(
+                  CliException.USAGE, "the key does not fit the certificate yet");
             }
             return http;
           };
-      ServerCalls calls =
-          new ServerCalls(
+      HttpTransport calls =
+          new HttpTransport(
               List.of(URI.create("http://" + server.address())),
               Duration.ofSeconds(10),
               Map.of(),
               clients,
               () -> {});
-      WatchStream.Reader untilB = (type, data) -> !data.path("key").asText().equals("b");
-      new WatchStream(calls, "/watch", true, untilB, hint -> {}).run();
+      SseWatch.Reader untilB = (type, data) -> !data.path("key").asText().equals("b");
+      new SseWatch(calls, "/watch", true, untilB, hint -> {}).run();
     }
     assertEquals(3, reads.get(), "one for the calls, and one for each connection");
   }
@@ -130,7 +131,7 @@ final class WatchCommandTest {
           new Ended(0, "PUT a (1 bytes) revision 6: 2\n", ""),
           watch(server.address(), "a", "--count", "1"));
     }
-    assertEquals(CliFault.USAGE, watch("127.0.0.1:1", "a", "--prefix", "b").code());
+    assertEquals(CliException.USAGE, watch("127.0.0.1:1", "a", "--prefix", "b").code());
   }
 
   @Test
@@ -170,12 +171,12 @@ final class WatchCommandTest {
   void refusesACommandThatCannotRun() {
     for (String program : List.of("no-such-program", "/no/such", folder.toString(), "")) {
       Ended ended = watch("127.0.0.1:1", "--exec", program);
-      assertEquals(CliFault.USAGE, ended.code(), ended.toString());
+      assertEquals(CliException.USAGE, ended.code(), ended.toString());
       assertTrue(ended.err().startsWith("Error: --exec"), ended.err());
     }
     assertTrue(watch("127.0.0.1:1", "--exec", "sh -c x").err().contains("do not quote"));
-    assertEquals(CliFault.USAGE, watch("127.0.0.1:1", "--exec").code());
-    assertEquals(CliFault.USAGE, watch("127.0.0.1:1", "--stop-on-error").code());
+    assertEquals(CliException.USAGE, watch("127.0.0.1:1", "--exec").code());
+    assertEquals(CliException.USAGE, watch("127.0.0.1:1", "--stop-on-error").code());
   }
 
   @Test
@@ -224,14 +225,14 @@ final class WatchCommandTest {
   @Test
   void reportsThatNoServerIsReachable() {
     Ended none = watch("127.0.0.1:1");
-    assertEquals(CliFault.UNREACHABLE, none.code(), none.toString());
+    assertEquals(CliException.UNREACHABLE, none.code(), none.toString());
     assertTrue(none.err().contains("is the server up?"), none.err());
   }
 
   @ParameterizedTest
   @CsvSource({"--count,0", "--count,-1", "--start-revision,-1"})
   void refusesInvalidNumbers(String option, String value) {
-    assertEquals(CliFault.USAGE, watch("127.0.0.1:1", option, value).code());
+    assertEquals(CliException.USAGE, watch("127.0.0.1:1", option, value).code());
   }
 
   @Test

@@ -131,7 +131,7 @@ final class WatchToFileTest {
   })
   void refusesBadOptions(String options, String message) throws IOException {
     Ended ended = watch(options, stream(END));
-    assertEquals(CliFault.USAGE, ended.code());
+    assertEquals(CliException.USAGE, ended.code());
     assertTrue(ended.err().contains(message), ended.err());
   }
 }

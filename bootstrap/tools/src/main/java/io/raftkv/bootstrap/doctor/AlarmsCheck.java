@@ -10,15 +10,15 @@ import java.util.stream.Collectors;
 final class AlarmsCheck implements Check {
   private static final String SUBJECT = "alarms";
 
-  private final Neighbours neighbours;
+  private final RunningNodes neighbours;
 
-  AlarmsCheck(Neighbours neighbours) {
+  AlarmsCheck(RunningNodes neighbours) {
     this.neighbours = neighbours;
   }
 
   @Override
   public List<Finding> look() {
-    Map<String, Neighbours.Node> nodes = new LinkedHashMap<>(); // the settings may name one twice
+    Map<String, RunningNodes.Node> nodes = new LinkedHashMap<>(); // the settings may name one twice
     neighbours.here().ifPresent(node -> nodes.put(node.place(), node));
     neighbours.others().forEach(node -> nodes.put(node.place(), node));
     return nodes.isEmpty()
@@ -26,7 +26,7 @@ final class AlarmsCheck implements Check {
         : nodes.values().stream().map(AlarmsCheck::judged).toList();
   }
 
-  private static Finding judged(Neighbours.Node node) {
+  private static Finding judged(RunningNodes.Node node) {
     return node.alarms().isEmpty()
         ? Finding.ok(SUBJECT, node.place() + " has none")
         : Finding.warn(

@@ -1,8 +1,8 @@
 package io.raftkv.bootstrap.doctor;
 
-import io.raftkv.adapters.backup.PlaceAddress;
-import io.raftkv.application.backup.ArchiveName;
-import io.raftkv.application.port.BackupPlace;
+import io.raftkv.adapters.backup.BackupLocation;
+import io.raftkv.application.backup.BackupName;
+import io.raftkv.application.port.BackupStore;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EncryptionSettings;
@@ -23,9 +23,9 @@ final class BackupCheck implements Check {
   private static final String SUBJECT = BackupSettings.TO.name();
 
   private final Configuration settings;
-  private final PlaceAddress address;
+  private final BackupLocation address;
 
-  BackupCheck(Configuration settings, PlaceAddress address) {
+  BackupCheck(Configuration settings, BackupLocation address) {
     this.settings = settings;
     this.address = address;
   }
@@ -33,11 +33,11 @@ final class BackupCheck implements Check {
   @Override
   public List<Finding> look() {
     List<Finding> findings = new ArrayList<>();
-    BackupPlace place = address.open(BackupSettings.access(settings));
+    BackupStore place = address.open(BackupSettings.access(settings));
     try {
       long count =
           place.list().stream()
-              .filter(stored -> ArchiveName.parse(stored.name()).isPresent())
+              .filter(stored -> BackupName.parse(stored.name()).isPresent())
               .count();
       probe(place);
       findings.add(
@@ -51,7 +51,7 @@ final class BackupCheck implements Check {
               "no backup can be kept in " + address + ": " + IoReason.alone(e),
               IoReason.advice(e, "name a place that exists")));
     }
-    if (address instanceof PlaceAddress.Bucket
+    if (address instanceof BackupLocation.Bucket
         && !EncryptionSettings.isEnabled(settings)
         && settings.value(BackupSettings.RECIPIENTS).keys().isEmpty()) {
       findings.add(
@@ -66,7 +66,7 @@ final class BackupCheck implements Check {
   }
 
   /** Writes, reads and removes a small file, as a backup does. */
-  private static void probe(BackupPlace place) throws IOException {
+  private static void probe(BackupStore place) throws IOException {
     String name = "raftkv-doctor-" + UUID.randomUUID();
     byte[] text = name.getBytes(StandardCharsets.US_ASCII);
     place.write(name, out -> out.write(text));

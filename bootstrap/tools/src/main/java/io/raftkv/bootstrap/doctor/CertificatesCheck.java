@@ -5,7 +5,7 @@ import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.tls.CertifiedKey;
 import io.raftkv.bootstrap.tls.NodeTls;
-import io.raftkv.bootstrap.tls.TlsFault;
+import io.raftkv.bootstrap.tls.TlsException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ final class CertificatesCheck implements Check {
     try (InputStream in = Files.newInputStream(file)) {
       tls = NodeTls.of(settings, clock); // the same checks and messages as at a start
       own = (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(in);
-    } catch (TlsFault fault) {
+    } catch (TlsException fault) {
       return List.of(
           Finding.fail(
               "certificates",
@@ -84,7 +84,7 @@ final class CertificatesCheck implements Check {
   }
 
   private static Finding names(NodeTls tls, X509Certificate own, String setting, String host) {
-    String why = OwnHandshake.refusal(tls.context(), own, host);
+    String why = LoopbackHandshake.refusal(tls.context(), own, host);
     return why == null
         ? Finding.ok(
             Settings.TLS_CERTIFICATE.name(),

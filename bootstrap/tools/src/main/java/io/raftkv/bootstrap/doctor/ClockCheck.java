@@ -24,22 +24,22 @@ final class ClockCheck implements Check {
   private static final Duration APART = Duration.ofSeconds(2);
 
   private final boolean inCluster;
-  private final Neighbours neighbours;
+  private final RunningNodes neighbours;
 
-  ClockCheck(Configuration configuration, Neighbours neighbours) {
+  ClockCheck(Configuration configuration, RunningNodes neighbours) {
     this.inCluster = configuration.value(Settings.RAFT_ENABLED);
     this.neighbours = neighbours;
   }
 
   @Override
   public List<Finding> look() {
-    List<Neighbours.Node> others = neighbours.others();
+    List<RunningNodes.Node> others = neighbours.others();
     return others.isEmpty()
         ? List.of(alone(isSynchronized()))
         : others.stream().map(ClockCheck::compared).toList();
   }
 
-  private static Finding compared(Neighbours.Node other) {
+  private static Finding compared(RunningNodes.Node other) {
     Duration apart = other.ahead().abs();
     if (apart.compareTo(APART) <= 0) {
       return Finding.ok(SUBJECT, "within two seconds of that of " + other.place());

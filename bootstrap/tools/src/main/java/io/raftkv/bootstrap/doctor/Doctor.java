@@ -24,7 +24,7 @@ public final class Doctor {
    */
   public Doctor(Configuration configuration, Map<String, String> environment) {
     InstantSource clock = InstantSource.system();
-    Neighbours neighbours = new HttpNeighbours(configuration, clock);
+    RunningNodes neighbours = new HttpRunningNodes(configuration, clock);
     checks.add(new SettingsCheck(configuration));
     checks.add(new MachineCheck(configuration, Machine.here(), () -> ServerJvm.by(environment)));
     Duration slow = configuration.slowSync();

@@ -22,7 +22,7 @@ final class ListeningProcesses {
   private ListeningProcesses() {}
 
   /** A process that listens on a port. */
-  record Occupant(long id, String name) {
+  record Owner(long id, String name) {
     @Override
     public String toString() {
       return name + " (process " + id + ")";
@@ -30,7 +30,7 @@ final class ListeningProcesses {
   }
 
   /** Returns the process that listens on the port, unless there is none or it is another user's. */
-  static Optional<Occupant> at(int port) {
+  static Optional<Owner> at(int port) {
     Set<String> sockets = new HashSet<>();
     for (String table : List.of("net/tcp", "net/tcp6")) {
       try {
@@ -48,7 +48,7 @@ final class ListeningProcesses {
         : ProcessHandle.allProcesses()
             .filter(process -> hasOpen(process.pid(), sockets))
             .findFirst()
-            .map(process -> new Occupant(process.pid(), name(process.pid())));
+            .map(process -> new Owner(process.pid(), name(process.pid())));
   }
 
   private static boolean hasOpen(long process, Set<String> sockets) {

@@ -1,8 +1,8 @@
 package io.raftkv.bootstrap.doctor;
 
 import io.raftkv.bootstrap.config.Configuration;
-import io.raftkv.bootstrap.config.ConnectionShares;
-import io.raftkv.bootstrap.config.HeapShares;
+import io.raftkv.bootstrap.config.ConnectionBudget;
+import io.raftkv.bootstrap.config.HeapBudget;
 import java.io.IOException;
 import java.util.List;
 
@@ -38,7 +38,7 @@ final class MachineCheck implements Check {
   }
 
   private Finding memory(ServerJvm server) {
-    HeapShares heap = HeapShares.of(server.heapBytes(), server.regionBytes(), configuration);
+    HeapBudget heap = HeapBudget.of(server.heapBytes(), server.regionBytes(), configuration);
     long quotaBytes = heap.quotaBytes(configuration);
     long bearableBytes = heap.bearableBytes(configuration);
     String text =
@@ -73,7 +73,7 @@ final class MachineCheck implements Check {
       return Finding.ok("open files", "there is no limit");
     }
     String text = "a process may have " + machine.openFiles() + " open";
-    String shortage = ConnectionShares.of(configuration, machine.openFiles()).shortage();
+    String shortage = ConnectionBudget.of(configuration, machine.openFiles()).shortage();
     return shortage == null
         ? Finding.ok("open files", text)
         : Finding.warn(

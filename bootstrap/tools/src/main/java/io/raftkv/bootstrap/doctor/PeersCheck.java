@@ -4,7 +4,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.tls.NodeTls;
-import io.raftkv.bootstrap.tls.TlsFault;
+import io.raftkv.bootstrap.tls.TlsException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
@@ -26,9 +26,9 @@ final class PeersCheck implements Check {
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final Configuration settings;
-  private final Neighbours neighbours;
+  private final RunningNodes neighbours;
 
-  PeersCheck(Configuration configuration, Neighbours neighbours) {
+  PeersCheck(Configuration configuration, RunningNodes neighbours) {
     this.settings = configuration;
     this.neighbours = neighbours;
   }
@@ -67,7 +67,7 @@ final class PeersCheck implements Check {
       return settings.value(Settings.TLS_ENABLED)
           ? Optional.of(NodeTls.of(settings, InstantSource.system()))
           : Optional.empty();
-    } catch (TlsFault fault) {
+    } catch (TlsException fault) {
       return Optional.empty();
     }
   }

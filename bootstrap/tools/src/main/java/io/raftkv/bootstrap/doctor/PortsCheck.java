@@ -24,9 +24,9 @@ final class PortsCheck implements Check {
   }
 
   private final Configuration settings;
-  private final Neighbours neighbours;
+  private final RunningNodes neighbours;
   private final Names names;
-  private final IntFunction<Optional<ListeningProcesses.Occupant>> listening;
+  private final IntFunction<Optional<ListeningProcesses.Owner>> listening;
 
   /**
    * Creates a check of the configuration's addresses.
@@ -35,9 +35,9 @@ final class PortsCheck implements Check {
    */
   PortsCheck(
       Configuration configuration,
-      Neighbours neighbours,
+      RunningNodes neighbours,
       Names names,
-      IntFunction<Optional<ListeningProcesses.Occupant>> listening) {
+      IntFunction<Optional<ListeningProcesses.Owner>> listening) {
     this.settings = configuration;
     this.neighbours = neighbours;
     this.names = names;
@@ -61,7 +61,7 @@ final class PortsCheck implements Check {
           Settings.RAFT_ADDR.name(), raft.isLiteral() ? raft : new HostPort("", raft.port()));
     }
     boolean runs = neighbours.here().isPresent();
-    Optional<ListeningProcesses.Occupant> server =
+    Optional<ListeningProcesses.Owner> server =
         runs ? listening.apply(settings.value(Settings.HTTP_ADDR).port()) : Optional.empty();
     List<Finding> findings = new ArrayList<>();
     places.forEach(
@@ -96,7 +96,7 @@ final class PortsCheck implements Check {
   }
 
   private Finding look(
-      String setting, HostPort place, boolean runs, Optional<ListeningProcesses.Occupant> server) {
+      String setting, HostPort place, boolean runs, Optional<ListeningProcesses.Owner> server) {
     if (place.port() == 0) {
       return Finding.ok(setting, "the system chooses the port");
     }
@@ -108,7 +108,7 @@ final class PortsCheck implements Check {
               : new InetSocketAddress(names.resolve(place.host()), place.port()));
       return Finding.ok(setting, place + " is free");
     } catch (IOException e) {
-      Optional<ListeningProcesses.Occupant> occupant = listening.apply(place.port());
+      Optional<ListeningProcesses.Owner> occupant = listening.apply(place.port());
       if (runs && occupant.equals(server)) {
         return Finding.ok(
             setting,

@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.doctor;
 
-import io.raftkv.domain.state.Footprint;
+import io.raftkv.domain.state.MemoryEstimate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 record ServerJvm(long heapBytes, long regionBytes) {
   /** The regions that bin/kvstore gives G1. They decide the limit for keys and values. */
-  private static final String REGIONS = "-XX:G1HeapRegionSize=" + Footprint.REGION_BYTES;
+  private static final String REGIONS = "-XX:G1HeapRegionSize=" + MemoryEstimate.REGION_BYTES;
 
   /** The flags that set the heap. Others might write to the server's files or use its ports. */
   private static final Pattern HEAP_FLAGS =

@@ -20,15 +20,15 @@ final class AccessText {
       case AccessChange.AddKey _ -> "add_api_key";
       case AccessChange.DeleteKey _ -> "delete_api_key";
       case AccessChange.Revoke _ -> "revoke_token";
-      case AccessChange.NoteUse _ -> "note_use";
+      case AccessChange.RecordKeyUse _ -> "note_use";
       case AccessChange.AddRole _ -> "add_role";
       case AccessChange.DeleteRole _ -> "delete_role";
       case AccessChange.GrantPermission _ -> "grant_permission";
       case AccessChange.RevokePermission _ -> "revoke_permission";
       case AccessChange.GrantRole _ -> "grant_role";
       case AccessChange.RevokeRole _ -> "revoke_role";
-      case AccessChange.DemandCredentials _ -> "demand_credentials";
-      case AccessChange.EndDemand _ -> "end_demand";
+      case AccessChange.EnableAuth _ -> "demand_credentials";
+      case AccessChange.DisableAuth _ -> "end_demand";
     };
   }
 
@@ -47,7 +47,7 @@ final class AccessText {
       case AccessChange.DeleteKey delete -> "api_key=" + delete.keyId();
       case AccessChange.Revoke revoke ->
           "token=" + revoke.token().id() + " user=" + revoke.token().userId();
-      case AccessChange.NoteUse note -> "api_keys=" + note.uses().size();
+      case AccessChange.RecordKeyUse note -> "api_keys=" + note.uses().size();
       case AccessChange.AddRole add -> "role=" + add.role().name();
       case AccessChange.DeleteRole delete -> "role=" + delete.name();
       case AccessChange.GrantPermission grant ->
@@ -55,7 +55,7 @@ final class AccessText {
       case AccessChange.RevokePermission revoke -> "role=" + revoke.role();
       case AccessChange.GrantRole grant -> "user=" + grant.userId() + " role=" + grant.role();
       case AccessChange.RevokeRole revoke -> "user=" + revoke.userId() + " role=" + revoke.role();
-      case AccessChange.DemandCredentials _, AccessChange.EndDemand _ -> "";
+      case AccessChange.EnableAuth _, AccessChange.DisableAuth _ -> "";
     };
   }
 }

@@ -1,8 +1,8 @@
 package io.raftkv.bootstrap.tools;
 
-import io.raftkv.application.backup.ArchiveName;
+import io.raftkv.application.backup.BackupName;
 import io.raftkv.application.port.BackupFormat.Encryption;
-import io.raftkv.application.port.BackupPlace;
+import io.raftkv.application.port.BackupStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,7 +43,7 @@ final class BackupsCommand implements Callable<Integer> {
       description = "the place of the backups: a folder, or s3://bucket/prefix")
   private String at = "";
 
-  @Mixin private ArchiveOptions archives = new ArchiveOptions();
+  @Mixin private BackupOptions archives = new BackupOptions();
 
   BackupsCommand(Tools tools) {
     this.tools = tools;
@@ -60,20 +60,20 @@ final class BackupsCommand implements Callable<Integer> {
     return line;
   }
 
-  private record Row(ArchiveName name, long bytes) {}
+  private record Row(BackupName name, long bytes) {}
 
   @Override
   public Integer call() throws IOException {
-    BackupPlace place = archives.place(at);
+    BackupStore place = archives.place(at);
     List<Row> rows = new ArrayList<>();
-    for (BackupPlace.Stored stored : place.list()) {
-      Optional<ArchiveName> name = ArchiveName.parse(stored.name()).filter(archives::isMeant);
+    for (BackupStore.Stored stored : place.list()) {
+      Optional<BackupName> name = BackupName.parse(stored.name()).filter(archives::isMeant);
       name.ifPresent(found -> rows.add(new Row(found, stored.bytes())));
     }
     if (rows.isEmpty()) {
       throw archives.none(at);
     }
-    rows.sort(Comparator.comparing(Row::name, ArchiveName.BY_AGE));
+    rows.sort(Comparator.comparing(Row::name, BackupName.BY_AGE));
     List<String> lines = new ArrayList<>();
     for (Row row : rows) {
       lines.add(

@@ -49,7 +49,7 @@ final class ClusterOptions {
     return new NewCluster(nodeId, nodes, replicas == null ? 0 : replicas);
   }
 
-  private static ToolFault usage(String what) {
-    return new ToolFault(ToolFault.USAGE, what + "; see raftkv restore --help");
+  private static ToolException usage(String what) {
+    return new ToolException(ToolException.USAGE, what + "; see raftkv restore --help");
   }
 }

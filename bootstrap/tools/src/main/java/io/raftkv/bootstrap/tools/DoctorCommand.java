@@ -66,17 +66,17 @@ final class DoctorCommand implements Callable<Integer> {
               }
             });
     tools.print(List.of(json ? object(findings) : summary(findings)));
-    return count(findings, Level.FAIL) == 0 ? 0 : ToolFault.FAILED;
+    return count(findings, Level.FAIL) == 0 ? 0 : ToolException.FAILED;
   }
 
   private Configuration configuration() {
     String[] arguments = flags.toArray(String[]::new);
     return switch (ConfigSource.load(arguments, System.getenv(), false, NodeVersion.current())) {
       case ConfigOutcome.Run(Configuration configuration) -> configuration;
-      case ConfigOutcome.Refused(String line) -> throw new ToolFault(ToolFault.USAGE, line);
+      case ConfigOutcome.Refused(String line) -> throw new ToolException(ToolException.USAGE, line);
       case ConfigOutcome.Print _ ->
-          throw new ToolFault(
-              ToolFault.USAGE,
+          throw new ToolException(
+              ToolException.USAGE,
               "--version and --print-config are for the server: see kvstore --help");
     };
   }

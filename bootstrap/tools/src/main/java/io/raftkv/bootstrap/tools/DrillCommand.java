@@ -2,11 +2,11 @@ package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
-import io.raftkv.adapters.storage.offline.Restoration;
-import io.raftkv.adapters.storage.offline.ShardRestoration;
+import io.raftkv.adapters.storage.offline.Restorer;
+import io.raftkv.adapters.storage.offline.ShardRestorer;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
 import io.raftkv.application.duration.GoDuration;
-import io.raftkv.bootstrap.tools.ArchiveOptions.Archive;
+import io.raftkv.bootstrap.tools.BackupOptions.Backup;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,11 +45,7 @@ final class DrillCommand implements Callable<Integer> {
   private final Tools tools;
   private Duration served = Duration.ZERO;
 
-  @Option(
-      names = "--from",
-      required = true,
-      paramLabel = "PLACE",
-      description = ArchiveOptions.FROM)
+  @Option(names = "--from", required = true, paramLabel = "PLACE", description = BackupOptions.FROM)
   private String from = "";
 
   @Option(
@@ -60,7 +56,7 @@ final class DrillCommand implements Callable<Integer> {
               + " system's folder for temporary files")
   private @Nullable Path workDir;
 
-  @Mixin private ArchiveOptions archives = new ArchiveOptions();
+  @Mixin private BackupOptions archives = new BackupOptions();
 
   DrillCommand(Tools tools) {
     this.tools = tools;
@@ -91,7 +87,7 @@ final class DrillCommand implements Callable<Integer> {
     String name;
     SnapshotSummary summary;
     Instant taken;
-    try (Archive archive = archives.open(from, tools.in());
+    try (Backup archive = archives.open(from, tools.in());
         TerminalProgress progress = tools.progress("Restoring")) {
       name = archive.name();
       if (archive.bytes() >= 0) {
@@ -99,24 +95,24 @@ final class DrillCommand implements Callable<Integer> {
       }
       BufferedInputStream contents = new BufferedInputStream(archive.contents());
       DataKeys keys = StoredKeys.create(folder, archives.key().masters());
-      ShardRestoration.Trial trial =
+      ShardRestorer.Trial trial =
           (restored, expected) -> {
             StoredKeys.copy(folder, restored);
             serve(archive.name(), restored, expected);
           };
-      Restoration.Result result =
-          ShardRestoration.isFor(contents)
-              ? ShardRestoration.onTrial(contents, name, folder, keys, trial, progress)
-              : Restoration.onTrial(contents, name, data, keys, progress);
+      Restorer.Result result =
+          ShardRestorer.isFor(contents)
+              ? ShardRestorer.onTrial(contents, name, folder, keys, trial, progress)
+              : Restorer.onTrial(contents, name, data, keys, progress);
       summary =
           switch (result) {
-            case Restoration.Result.Restored restored -> {
+            case Restorer.Result.Restored restored -> {
               trial.run(data, restored.summary());
               yield restored.summary();
             }
-            case Restoration.Result.FromShards tried -> tried.summary();
-            case Restoration.Result.Refused(String reason) ->
-                throw new ToolFault(ToolFault.FAILED, reason);
+            case Restorer.Result.FromShards tried -> tried.summary();
+            case Restorer.Result.Refused(String reason) ->
+                throw new ToolException(ToolException.FAILED, reason);
           };
       taken = archive.takenAt(summary.createdAtMillis());
     }
@@ -147,8 +143,8 @@ final class DrillCommand implements Callable<Integer> {
     DrilledServer.Seen expected =
         new DrilledServer.Seen(summary.revision(), summary.keys(), summary.hash().hex());
     if (!seen.equals(expected)) {
-      throw new ToolFault(
-          ToolFault.FAILED,
+      throw new ToolException(
+          ToolException.FAILED,
           "a server with " + name + " has " + seen + ", but the backup says " + expected);
     }
     served = served.plus(since(began));

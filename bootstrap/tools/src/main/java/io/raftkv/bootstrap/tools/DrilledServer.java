@@ -67,7 +67,8 @@ final class DrilledServer implements AutoCloseable {
     LocalServer server = servers.create(configuration, new Credentials.ApiKey(key));
     String reason = server.start();
     if (reason != null) {
-      throw new ToolFault(ToolFault.FAILED, "no server starts with the restored data: " + reason);
+      throw new ToolException(
+          ToolException.FAILED, "no server starts with the restored data: " + reason);
     }
     return new DrilledServer(server, key);
   }
@@ -100,8 +101,8 @@ final class DrilledServer implements AutoCloseable {
     try {
       HttpResponse<byte[]> answer = client.send(request, HttpResponse.BodyHandlers.ofByteArray());
       if (answer.statusCode() != 200) {
-        throw new ToolFault(
-            ToolFault.FAILED,
+        throw new ToolException(
+            ToolException.FAILED,
             "the server with the restored data answers "
                 + path
                 + " with "

@@ -44,7 +44,7 @@ final class DumpCommand implements Callable<Integer> {
   private final Tools tools;
 
   @ArgGroup(multiplicity = "1")
-  private Place place = new Place();
+  private Location place = new Location();
 
   @Option(
       names = "--from-index",
@@ -71,7 +71,7 @@ final class DumpCommand implements Callable<Integer> {
   }
 
   /** The source of the dump: exactly one of the two options. */
-  static final class Place {
+  static final class Location {
     @Option(
         names = "--data-dir",
         required = true,
@@ -90,8 +90,8 @@ final class DumpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (fromIndex < 0 || limit < 1) {
-      throw new ToolFault(
-          ToolFault.USAGE,
+      throw new ToolException(
+          ToolException.USAGE,
           "--from-index must be at least 0, and --limit at least 1; see raftkv dump --help");
     }
     Path file = place.file;
@@ -99,8 +99,8 @@ final class DumpCommand implements Callable<Integer> {
         && Files.exists(file)
         && Files.readAttributes(file, BasicFileAttributes.class).isOther()) {
       // A dump opens its file several times, and each opening of a pipe waits for a new writer.
-      throw new ToolFault(
-          ToolFault.FAILED, file + " is a pipe or a device; save it to a file, and dump that");
+      throw new ToolException(
+          ToolException.FAILED, file + " is a pipe or a device; save it to a file, and dump that");
     }
     DataKeys keys = file == null ? key.ofFolder(dataDir()).keys() : key.ofFile(file);
     Dump.Result result;
@@ -130,9 +130,11 @@ final class DumpCommand implements Callable<Integer> {
         yield 0;
       }
       case Dump.Result.Damaged(String reason) ->
-          throw new ToolFault(
-              ToolFault.FAILED, reason + "; everything before it was printed: see raftkv verify");
-      case Dump.Result.Unusable(String reason) -> throw new ToolFault(ToolFault.FAILED, reason);
+          throw new ToolException(
+              ToolException.FAILED,
+              reason + "; everything before it was printed: see raftkv verify");
+      case Dump.Result.Unusable(String reason) ->
+          throw new ToolException(ToolException.FAILED, reason);
     };
   }
 

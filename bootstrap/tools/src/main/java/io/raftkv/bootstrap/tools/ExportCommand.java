@@ -3,9 +3,9 @@ package io.raftkv.bootstrap.tools;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.util.MinimalPrettyPrinter;
-import io.raftkv.adapters.storage.offline.ShardRestoration;
+import io.raftkv.adapters.storage.offline.ShardRestorer;
 import io.raftkv.adapters.storage.offline.SnapshotContents;
-import io.raftkv.bootstrap.tools.ArchiveOptions.Archive;
+import io.raftkv.bootstrap.tools.BackupOptions.Backup;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -43,11 +43,7 @@ final class ExportCommand implements Callable<Integer> {
   private final Tools tools;
   private final InstantSource clock;
 
-  @Option(
-      names = "--from",
-      required = true,
-      paramLabel = "PLACE",
-      description = ArchiveOptions.FROM)
+  @Option(names = "--from", required = true, paramLabel = "PLACE", description = BackupOptions.FROM)
   private String from = "";
 
   @Option(
@@ -56,7 +52,7 @@ final class ExportCommand implements Callable<Integer> {
       description = "print only keys that begin with this. Default: all keys")
   private String prefix = "";
 
-  @Mixin private ArchiveOptions archives = new ArchiveOptions();
+  @Mixin private BackupOptions archives = new BackupOptions();
 
   ExportCommand(Tools tools, InstantSource clock) {
     this.tools = tools;
@@ -67,10 +63,10 @@ final class ExportCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Lines lines = new Lines(tools.out(), clock.millis());
     byte[] start = prefix.getBytes(StandardCharsets.UTF_8);
-    try (Archive archive = archives.open(from, tools.in());
+    try (Backup archive = archives.open(from, tools.in());
         TerminalProgress progress = tools.progressBesideOutput("Exporting")) {
       SnapshotContents contents =
-          ArchiveReading.of(
+          BackupReading.of(
               archive,
               progress,
               (key, value, deadlineMillis, leaseMillis) -> {
@@ -81,7 +77,7 @@ final class ExportCommand implements Callable<Integer> {
               "do not use the keys that were printed");
       if (!contents.layout().held().covers(KeyRange.prefix(start))) {
         tools.flush();
-        throw new ToolFault(ToolFault.FAILED, ShardRestoration.partial(archive.name()));
+        throw new ToolException(ToolException.FAILED, ShardRestorer.partial(archive.name()));
       }
     }
     tools.flush();
@@ -126,7 +122,7 @@ final class ExportCommand implements Callable<Integer> {
         json.flush();
         out.write('\n');
       } catch (IOException e) {
-        throw ToolFault.ofOutput(e);
+        throw ToolException.ofOutput(e);
       }
     }
 

@@ -2,19 +2,19 @@ package io.raftkv.bootstrap.tools;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.LeaseOwner;
-import io.raftkv.domain.command.Branches;
-import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -65,12 +65,12 @@ final class JsonCommands {
         key(key);
         deadline(deadline);
       }
-      case Command.Once(RequestId id, Command once, _) -> {
+      case Command.Idempotent(RequestId id, Command once, _) -> {
         json.writeStringField("request_client", id.client());
         json.writeNumberField("request_sequence", id.sequence());
         command(once);
       }
-      case Command.SentBy(Authority authority, Command by) -> {
+      case Command.Authenticated(AuthContext authority, Command by) -> {
         json.writeStringField("user_id", authority.actor().userId().toString());
         command(by);
       }
@@ -97,7 +97,7 @@ final class JsonCommands {
       }
       case Command.DeleteRange delete -> deleteRange(delete);
       case Command.Compact(long revision) -> number("compact", "revision", revision);
-      case Command.LeapAhead(long above) -> number("leap_ahead", "above", above);
+      case Command.BumpRevision(long above) -> number("leap_ahead", "above", above);
       case Command.OrderedTxn txn -> {
         json.writeStringField("type", "ordered_txn");
         branches(txn.branches());
@@ -136,10 +136,10 @@ final class JsonCommands {
 
   private void own(Command.Internal command) throws IOException {
     switch (command) {
-      case Command.Expire(List<Command.Lapsed> lapsed) -> {
+      case Command.Expire(List<Command.ExpiredKey> lapsed) -> {
         json.writeStringField("type", "expire");
         json.writeArrayFieldStart("lapsed");
-        for (Command.Lapsed one : lapsed) {
+        for (Command.ExpiredKey one : lapsed) {
           json.writeStartObject();
           key(one.key());
           json.writeNumberField("revision", one.revision());
@@ -147,16 +147,16 @@ final class JsonCommands {
         }
         json.writeEndArray();
       }
-      case Command.NameStore(long id) -> {
+      case Command.SetStoreId(long id) -> {
         json.writeStringField("type", "name_store");
         json.writeStringField("id", HexFormat.of().toHexDigits(id));
       }
-      case Command.ForClaims(ClaimStep step) -> {
+      case Command.TwoPhaseOp(TwoPhaseCommand step) -> {
         json.writeStringField("type", "claim_step");
         json.writeStringField("step", ShardText.kind(step));
         json.writeStringField("object", ShardText.object(step));
       }
-      case Command.ForShards(ShardStep step) -> {
+      case Command.ShardOp(ShardCommand step) -> {
         json.writeStringField("type", "shard_step");
         json.writeStringField("step", ShardText.kind(step));
         json.writeStringField("object", ShardText.object(step));
@@ -209,9 +209,9 @@ final class JsonCommands {
     }
   }
 
-  private void branches(Branches branches) throws IOException {
+  private void branches(TxnTree branches) throws IOException {
     json.writeArrayFieldStart("compare");
-    for (Branches.Condition condition : branches.conditions()) {
+    for (TxnTree.Condition condition : branches.conditions()) {
       json.writeStartObject();
       range(condition.range());
       test(condition.relation(), condition.operand());
@@ -222,13 +222,13 @@ final class JsonCommands {
     steps("otherwise", branches.otherwise());
   }
 
-  private void steps(String name, List<Branches.Step> steps) throws IOException {
+  private void steps(String name, List<TxnTree.Step> steps) throws IOException {
     json.writeArrayFieldStart(name);
-    for (Branches.Step step : steps) {
+    for (TxnTree.Step step : steps) {
       json.writeStartObject();
       switch (step) {
-        case Branches.Write.Put(Command.Put put) -> command(put);
-        case Branches.Write.Rewrite(Key key, Value value, Branches.Lifetime lifetime) -> {
+        case TxnTree.Write.Put(Command.Put put) -> command(put);
+        case TxnTree.Write.Rewrite(Key key, Value value, TxnTree.Lifetime lifetime) -> {
           json.writeStringField("type", "rewrite");
           key(key);
           if (value != null) {
@@ -239,11 +239,11 @@ final class JsonCommands {
             lease(lifetime.lease());
           }
         }
-        case Branches.Write.Delete(KeyRange range) -> {
+        case TxnTree.Write.Delete(KeyRange range) -> {
           json.writeStringField("type", "delete");
           range(range);
         }
-        case Branches.Step.Nested(Branches inner) -> {
+        case TxnTree.Step.Nested(TxnTree inner) -> {
           json.writeStringField("type", "txn");
           branches(inner);
         }

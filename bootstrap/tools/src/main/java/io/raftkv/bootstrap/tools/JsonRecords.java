@@ -55,7 +55,7 @@ final class JsonRecords implements DumpSink {
       json.flush();
       out.write('\n');
     } catch (IOException e) {
-      throw ToolFault.ofOutput(e);
+      throw ToolException.ofOutput(e);
     }
   }
 

@@ -39,7 +39,7 @@ final class KeyOptions {
       KeySources parsed = KeySources.parse(sources);
       return parsed.isEmpty() ? null : parsed.openRetrying(System.getenv(), this::warn);
     } catch (IllegalArgumentException e) {
-      throw new ToolFault(ToolFault.USAGE, NAME + " must be " + e.getMessage());
+      throw new ToolException(ToolException.USAGE, NAME + " must be " + e.getMessage());
     }
   }
 
@@ -52,7 +52,7 @@ final class KeyOptions {
     try {
       return StoredKeys.of(dataDir, masters());
     } catch (UnreadableBytesException e) {
-      throw new ToolFault(ToolFault.FAILED, String.valueOf(e.getMessage()));
+      throw new ToolException(ToolException.FAILED, String.valueOf(e.getMessage()));
     }
   }
 
@@ -61,7 +61,7 @@ final class KeyOptions {
     try {
       return StoredKeys.forFile(file, masters());
     } catch (UnreadableBytesException e) {
-      throw new ToolFault(ToolFault.FAILED, String.valueOf(e.getMessage()));
+      throw new ToolException(ToolException.FAILED, String.valueOf(e.getMessage()));
     }
   }
 }

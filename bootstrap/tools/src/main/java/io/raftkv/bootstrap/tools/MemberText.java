@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.offline.MemberReport;
-import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.OfflineMember;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,11 +22,11 @@ final class MemberText {
     return lines.stream().map(Quoted::line).toList();
   }
 
-  private static List<String> log(StoppedMember.Log log, long covered) {
+  private static List<String> log(OfflineMember.Log log, long covered) {
     return switch (log) {
-      case StoppedMember.Log.Missing(String folder) -> List.of(folder + ": there is no Raft log");
-      case StoppedMember.Log.Damaged _ -> List.of("the Raft log: damaged");
-      case StoppedMember.Log.Sound sound -> {
+      case OfflineMember.Log.Missing(String folder) -> List.of(folder + ": there is no Raft log");
+      case OfflineMember.Log.Damaged _ -> List.of("the Raft log: damaged");
+      case OfflineMember.Log.Sound sound -> {
         List<String> lines = new ArrayList<>();
         lines.add(
             sound.folder()
@@ -54,10 +54,10 @@ final class MemberText {
    *
    * @param covered the last entry in a snapshot
    */
-  static List<String> end(StoppedMember.Log.Sound log, long covered) {
+  static List<String> end(OfflineMember.Log.Sound log, long covered) {
     List<String> lines = new ArrayList<>();
     boolean lost = log.hasLostItsEnd(covered);
-    StoppedMember.Torn torn = log.torn();
+    OfflineMember.Torn torn = log.torn();
     if (torn != null) {
       lines.add("  " + torn.file());
       lines.add(
@@ -70,7 +70,7 @@ final class MemberText {
     if (lost) {
       lines.add("  this node had acknowledged entries up to " + log.acknowledged());
     }
-    if (log.acknowledged() == StoppedMember.Log.Sound.UNKNOWN) {
+    if (log.acknowledged() == OfflineMember.Log.Sound.UNKNOWN) {
       lines.add(
           "  this is a copy: the node may have acknowledged more entries, and votes only after the"
               + " other nodes have told it what it lacks");
@@ -83,9 +83,9 @@ final class MemberText {
       return "refuse to start: " + report.refusal();
     }
     return switch (report.log()) {
-      case StoppedMember.Log.Missing _, StoppedMember.Log.Damaged _ ->
+      case OfflineMember.Log.Missing _, OfflineMember.Log.Damaged _ ->
           "create its log, which does not exist yet";
-      case StoppedMember.Log.Sound(_, long first, long last, _, _, _) ->
+      case OfflineMember.Log.Sound(_, long first, long last, _, _, _) ->
           "continue from "
               + (report.snapshotIndex() > 0
                   ? "the snapshot of entry " + report.snapshotIndex()

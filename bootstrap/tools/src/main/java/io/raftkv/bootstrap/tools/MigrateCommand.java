@@ -1,8 +1,8 @@
 package io.raftkv.bootstrap.tools;
 
-import io.raftkv.adapters.storage.offline.IoFault;
-import io.raftkv.adapters.storage.offline.Migration;
-import io.raftkv.domain.state.View;
+import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.adapters.storage.offline.StandaloneToCluster;
+import io.raftkv.domain.state.AppliedState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,28 +46,33 @@ final class MigrateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    Migration.Result result;
+    StandaloneToCluster.Result result;
     try (TerminalProgress progress = tools.progress("Migrating")) {
-      result = Migration.of(dataDir, key.ofFolder(dataDir).keys(), progress);
+      result = StandaloneToCluster.of(dataDir, key.ofFolder(dataDir).keys(), progress);
     } catch (IOException e) {
-      throw new ToolFault(
-          ToolFault.FAILED,
+      throw new ToolException(
+          ToolException.FAILED,
           dataDir
               + " was not migrated: "
-              + IoFault.describe(e)
+              + IoErrors.describe(e)
               + "; mend that and run migrate again. Until migrate has succeeded, a standalone"
               + " server can still start with the folder");
     }
     return switch (result) {
-      case Migration.Result.Refused(String reason) -> throw new ToolFault(ToolFault.FAILED, reason);
-      case Migration.Result.Ready(View state, String snapshot, _, String logAside) -> {
+      case StandaloneToCluster.Result.Refused(String reason) ->
+          throw new ToolException(ToolException.FAILED, reason);
+      case StandaloneToCluster.Result.Ready(
+              AppliedState state,
+              String snapshot,
+              _,
+              String logAside) -> {
         tools.print(text(state, snapshot, logAside));
         yield 0;
       }
     };
   }
 
-  private List<String> text(View state, String snapshot, @Nullable String logAside) {
+  private List<String> text(AppliedState state, String snapshot, @Nullable String logAside) {
     List<String> lines = new ArrayList<>();
     lines.add(
         ReportText.count(state.keys(), "key")

@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
-import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.OfflineMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ record NodeFolders(long shard, Path data, @Nullable Path raft, DataKeys keys) {
     return found;
   }
 
-  StoppedMember member() {
+  OfflineMember member() {
     return StoppedNodes.of(data, raft, keys);
   }
 

@@ -1,9 +1,9 @@
 package io.raftkv.bootstrap.tools;
 
-import io.raftkv.adapters.storage.offline.IoFault;
-import io.raftkv.adapters.storage.offline.LostQuorum;
+import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.adapters.storage.offline.QuorumRecovery;
 import io.raftkv.adapters.storage.offline.ShardRecovery;
-import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.OfflineMember;
 import io.raftkv.domain.shard.Shard;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,17 +99,17 @@ final class RecoverCommand implements Callable<Integer> {
     if (dataDirs.size() > 1 || acceptsMissing) {
       throw usage("several folders and --accept-missing go with --to-backup");
     }
-    LostQuorum.Result.Recovered recovered = recover(node(0));
-    LostQuorum.Kept kept = recovered.kept();
+    QuorumRecovery.Result.Recovered recovered = recover(node(0));
+    QuorumRecovery.Kept kept = recovered.kept();
     List<String> lines = new ArrayList<>(found(recovered.report()));
     lines.addAll(kept == null ? List.of("Nothing was changed") : next(kept));
-    lines.addAll(kept == null ? List.of() : ReturnedKeys.lines(recovered.report().directory()));
+    lines.addAll(kept == null ? List.of() : RevivedApiKeys.lines(recovered.report().directory()));
     print(lines);
     return 0;
   }
 
-  private static ToolFault usage(String what) {
-    return new ToolFault(ToolFault.USAGE, what + "; see raftkv recover --help");
+  private static ToolException usage(String what) {
+    return new ToolException(ToolException.USAGE, what + "; see raftkv recover --help");
   }
 
   private NodeFolders node(int index) throws IOException {
@@ -120,7 +120,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   private void toBackup(Path file) throws IOException {
     if (Files.exists(file)) {
-      throw new ToolFault(ToolFault.FAILED, file + " exists; name a new file");
+      throw new ToolException(ToolException.FAILED, file + " exists; name a new file");
     }
     ShardRecovery recovery = new ShardRecovery();
     for (int i = 0; i < dataDirs.size(); i++) {
@@ -130,7 +130,7 @@ final class RecoverCommand implements Callable<Integer> {
       for (NodeFolders group : groups) {
         String objection = recovery.add(group.shard(), group.data(), group.keys(), group.member());
         if (objection != null) {
-          throw new ToolFault(ToolFault.FAILED, objection);
+          throw new ToolException(ToolException.FAILED, objection);
         }
       }
     }
@@ -138,8 +138,8 @@ final class RecoverCommand implements Callable<Integer> {
     List<ShardRecovery.Gap> gaps = recovery.gaps();
     tools.print(gaps.stream().map(RecoverCommand::missing).toList());
     if (!gaps.isEmpty() && !acceptsMissing) {
-      throw new ToolFault(
-          ToolFault.FAILED,
+      throw new ToolException(
+          ToolException.FAILED,
           "keys are missing, and nothing was written; add the folder of a node that had them, restore an earlier backup, or give them up with --accept-missing");
     }
     print(
@@ -163,25 +163,26 @@ final class RecoverCommand implements Callable<Integer> {
     tools.print(lines.stream().map(Quoted::line).toList());
   }
 
-  private LostQuorum.Result.Recovered recover(NodeFolders group) {
+  private QuorumRecovery.Result.Recovered recover(NodeFolders group) {
     try (TerminalProgress progress = tools.progress("Recovering")) {
-      return switch (LostQuorum.of(group.data(), group.keys(), group.member(), dryRun, progress)) {
-        case LostQuorum.Result.Refused(String reason) ->
-            throw new ToolFault(ToolFault.FAILED, reason);
-        case LostQuorum.Result.Recovered recovered -> recovered;
+      return switch (QuorumRecovery.of(
+          group.data(), group.keys(), group.member(), dryRun, progress)) {
+        case QuorumRecovery.Result.Refused(String reason) ->
+            throw new ToolException(ToolException.FAILED, reason);
+        case QuorumRecovery.Result.Recovered recovered -> recovered;
       };
     } catch (IOException e) {
-      throw new ToolFault(
-          ToolFault.FAILED,
+      throw new ToolException(
+          ToolException.FAILED,
           group.data()
               + " was not recovered: "
-              + IoFault.describe(e)
+              + IoErrors.describe(e)
               + "; mend that and run recover again");
     }
   }
 
-  private static List<String> found(LostQuorum.Report report) {
-    StoppedMember.Log.Sound log = report.log();
+  private static List<String> found(QuorumRecovery.Report report) {
+    OfflineMember.Log.Sound log = report.log();
     List<String> lines = new ArrayList<>();
     lines.add(
         "node " + report.identity().nodeId() + " of cluster " + report.identity().clusterId());
@@ -217,7 +218,7 @@ final class RecoverCommand implements Callable<Integer> {
     return lines;
   }
 
-  private List<String> next(LostQuorum.Kept kept) {
+  private List<String> next(QuorumRecovery.Kept kept) {
     return List.of(
         "The recovered data are in " + kept.snapshot(),
         "The log was moved to " + kept.logAside() + ", the identity to " + kept.identityAside(),

@@ -122,7 +122,7 @@ final class ReportText {
   private void start() {
     lines.add(
         switch (report.start()) {
-          case FolderReport.Start.GoesOn(long lastIndex, long snapshotIndex, long replayed) ->
+          case FolderReport.Start.Proceeds(long lastIndex, long snapshotIndex, long replayed) ->
               lastIndex == 0
                   ? "start: a server would start empty"
                   : "start: a server would continue after entry "

@@ -2,14 +2,14 @@ package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.keyring.StoredKeys;
-import io.raftkv.adapters.storage.offline.IoFault;
+import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.adapters.storage.offline.NewCluster;
-import io.raftkv.adapters.storage.offline.Restoration;
-import io.raftkv.adapters.storage.offline.ShardRestoration;
+import io.raftkv.adapters.storage.offline.Restorer;
+import io.raftkv.adapters.storage.offline.ShardRestorer;
 import io.raftkv.adapters.storage.offline.SnapshotContents;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
 import io.raftkv.application.backup.StoreIdentity;
-import io.raftkv.bootstrap.tools.ArchiveOptions.Archive;
+import io.raftkv.bootstrap.tools.BackupOptions.Backup;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,11 +45,7 @@ import picocli.CommandLine.Option;
 final class RestoreCommand implements Callable<Integer> {
   private final Tools tools;
 
-  @Option(
-      names = "--from",
-      required = true,
-      paramLabel = "PLACE",
-      description = ArchiveOptions.FROM)
+  @Option(names = "--from", required = true, paramLabel = "PLACE", description = BackupOptions.FROM)
   private String from = "";
 
   @Option(
@@ -80,7 +76,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private ClusterOptions nodes = new ClusterOptions();
 
-  @Mixin private ArchiveOptions archives = new ArchiveOptions();
+  @Mixin private BackupOptions archives = new BackupOptions();
 
   RestoreCommand(Tools tools) {
     this.tools = tools;
@@ -90,19 +86,20 @@ final class RestoreCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     Path folder = dataDir;
     if (folder == null && !dryRun) {
-      throw new ToolFault(
-          ToolFault.USAGE,
+      throw new ToolException(
+          ToolException.USAGE,
           "--data-dir is missing: the folder to create; see raftkv restore --help");
     }
     if (encrypting == Encrypting.TRUE && archives.key().masters() == null) {
-      throw new ToolFault(ToolFault.USAGE, "there is no master key: give " + KeyOptions.NAME);
+      throw new ToolException(
+          ToolException.USAGE, "there is no master key: give " + KeyOptions.NAME);
     }
     NewCluster cluster = nodes.cluster();
-    String objection = folder == null ? null : Restoration.objection(folder);
+    String objection = folder == null ? null : Restorer.objection(folder);
     if (objection != null) {
-      throw new ToolFault(ToolFault.FAILED, objection);
+      throw new ToolException(ToolException.FAILED, objection);
     }
-    try (Archive archive = archives.open(from, tools.in())) {
+    try (Backup archive = archives.open(from, tools.in())) {
       if (folder == null || dryRun) {
         tell(archive);
       } else {
@@ -118,23 +115,23 @@ final class RestoreCommand implements Callable<Integer> {
       if (dryRun) {
         throw e;
       }
-      throw new ToolFault(
-          ToolFault.FAILED,
+      throw new ToolException(
+          ToolException.FAILED,
           folder
               + " was not restored: "
-              + IoFault.describe(e)
+              + IoErrors.describe(e)
               + "; mend that and run restore again");
     }
     return 0;
   }
 
-  private void tell(Archive archive) throws IOException {
+  private void tell(Backup archive) throws IOException {
     SnapshotContents contents;
     try (TerminalProgress progress = tools.progress("Verifying")) {
-      contents = ArchiveReading.of(archive, progress, (_, _, _, _) -> {}, "restore another one");
+      contents = BackupReading.of(archive, progress, (_, _, _, _) -> {}, "restore another one");
     }
     if (!contents.layout().held().isAll()) {
-      throw new ToolFault(ToolFault.FAILED, ShardRestoration.partial(archive.name()));
+      throw new ToolException(ToolException.FAILED, ShardRestorer.partial(archive.name()));
     }
     SnapshotSummary summary = contents.summary();
     tools.print(
@@ -157,32 +154,32 @@ final class RestoreCommand implements Callable<Integer> {
     tools.print(List.of("Nothing was written"));
   }
 
-  private void restore(Archive archive, Path folder, DataKeys keys, @Nullable NewCluster cluster)
+  private void restore(Backup archive, Path folder, DataKeys keys, @Nullable NewCluster cluster)
       throws IOException {
-    Restoration.Result result;
+    Restorer.Result result;
     try (TerminalProgress progress = tools.progress("Restoring")) {
       BufferedInputStream contents = new BufferedInputStream(archive.contents());
-      boolean hasShards = ShardRestoration.isFor(contents);
+      boolean hasShards = ShardRestorer.isFor(contents);
       if (!hasShards && archive.plainFile().isPresent()) {
-        result = Restoration.of(archive.plainFile().get(), folder, keys, progress);
+        result = Restorer.of(archive.plainFile().get(), folder, keys, progress);
       } else {
         if (archive.bytes() >= 0) {
           progress.expect(archive.bytes());
         }
         result =
             hasShards
-                ? ShardRestoration.of(contents, archive.name(), folder, keys, cluster, progress)
-                : Restoration.of(contents, archive.name(), folder, keys, progress);
+                ? ShardRestorer.of(contents, archive.name(), folder, keys, cluster, progress)
+                : Restorer.of(contents, archive.name(), folder, keys, progress);
       }
     }
     switch (result) {
-      case Restoration.Result.Refused(String reason) ->
-          throw new ToolFault(ToolFault.FAILED, reason);
-      case Restoration.Result.FromShards restored -> {
+      case Restorer.Result.Refused(String reason) ->
+          throw new ToolException(ToolException.FAILED, reason);
+      case Restorer.Result.FromShards restored -> {
         tools.print(lines(restored, folder, cluster));
-        tools.print(ReturnedKeys.lines(restored.directory()));
+        tools.print(RevivedApiKeys.lines(restored.directory()));
       }
-      case Restoration.Result.Restored restored -> {
+      case Restorer.Result.Restored restored -> {
         SnapshotSummary summary = restored.summary();
         tools.print(
             List.of(
@@ -197,13 +194,13 @@ final class RestoreCommand implements Callable<Integer> {
                     + ", "
                     + ReportText.count(restored.bytes(), "byte"),
                 "Start the server with --storage.data-dir=" + folder));
-        tools.print(ReturnedKeys.lines(restored.directory()));
+        tools.print(RevivedApiKeys.lines(restored.directory()));
       }
     }
   }
 
   private static List<String> lines(
-      Restoration.Result.FromShards restored, Path folder, @Nullable NewCluster cluster) {
+      Restorer.Result.FromShards restored, Path folder, @Nullable NewCluster cluster) {
     String keys = ReportText.count(restored.summary().keys(), "key");
     String shards = ReportText.count(restored.shards(), "shard");
     String start = "Start the server with --storage.data-dir=" + folder;

@@ -1,10 +1,10 @@
 package io.raftkv.bootstrap.tools;
 
-import io.raftkv.adapters.raft.StoppedRaftNode;
+import io.raftkv.adapters.raft.OfflineRaftMember;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
-import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.OfflineMember;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -17,8 +17,8 @@ final class StoppedNodes {
    *
    * @param raftDir the folder of the Raft log; null for the server's default
    */
-  static StoppedMember of(Path dataDir, @Nullable Path raftDir, DataKeys keys) {
-    return new StoppedRaftNode(
+  static OfflineMember of(Path dataDir, @Nullable Path raftDir, DataKeys keys) {
+    return new OfflineRaftMember(
         MemberSnapshots.memberFile(dataDir),
         raftDir == null ? dataDir.resolve("raft") : raftDir,
         new StorageBatchCodec(),

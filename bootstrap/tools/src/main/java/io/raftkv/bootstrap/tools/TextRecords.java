@@ -4,20 +4,20 @@ import io.raftkv.adapters.storage.offline.DumpSink;
 import io.raftkv.adapters.storage.offline.SnapshotSummary;
 import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.domain.access.AccessChange;
-import io.raftkv.domain.access.Authority;
+import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.LeaseOwner;
-import io.raftkv.domain.command.Branches;
-import io.raftkv.domain.command.ClaimStep;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.command.TxnTree;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.shard.ShardStep;
+import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.state.Lease;
 import java.io.IOException;
 import java.io.Writer;
@@ -49,7 +49,7 @@ final class TextRecords implements DumpSink {
       out.write(text);
       out.write('\n');
     } catch (IOException e) {
-      throw ToolFault.ofOutput(e);
+      throw ToolException.ofOutput(e);
     }
   }
 
@@ -97,9 +97,9 @@ final class TextRecords implements DumpSink {
           "delete " + key(key) + condition(condition);
       case Command.SetDeadline(Key key, long deadline) ->
           "set_deadline " + key(key) + " deadline=" + deadline(deadline);
-      case Command.Once(RequestId id, Command once, _) ->
+      case Command.Idempotent(RequestId id, Command once, _) ->
           "request=" + id.client() + "/" + id.sequence() + " " + command(once);
-      case Command.SentBy(Authority authority, Command by) ->
+      case Command.Authenticated(AuthContext authority, Command by) ->
           "user=" + authority.actor().userId() + " " + command(by);
       case Command.ChangeAccess(AccessChange change) ->
           "change_access change=" + AccessText.kind(change) + " " + AccessText.object(change);
@@ -114,16 +114,16 @@ final class TextRecords implements DumpSink {
               + changes(txn.then())
               + " otherwise="
               + changes(txn.otherwise());
-      case Command.Expire(List<Command.Lapsed> lapsed) ->
+      case Command.Expire(List<Command.ExpiredKey> lapsed) ->
           "expire keys="
               + lapsed.size()
               + lapsed.stream()
                   .map(one -> " [" + key(one.key()) + " revision=" + one.revision() + "]")
                   .collect(Collectors.joining());
-      case Command.NameStore(long id) -> "name_store id=" + HexFormat.of().toHexDigits(id);
-      case Command.ForClaims(ClaimStep step) ->
+      case Command.SetStoreId(long id) -> "name_store id=" + HexFormat.of().toHexDigits(id);
+      case Command.TwoPhaseOp(TwoPhaseCommand step) ->
           "claim_step step=" + ShardText.kind(step) + " " + ShardText.object(step);
-      case Command.ForShards(ShardStep step) ->
+      case Command.ShardOp(ShardCommand step) ->
           "shard_step step=" + ShardText.kind(step) + " " + ShardText.object(step);
       case Command.GrantLease(long id, long timeToLive, LeaseOwner owner) ->
           "grant_lease" + lease(id) + " ttl_ms=" + timeToLive + owner(owner);
@@ -145,7 +145,7 @@ final class TextRecords implements DumpSink {
               + " keys_at_most="
               + delete.keysAtMost();
       case Command.Compact(long revision) -> "compact revision=" + revision;
-      case Command.LeapAhead(long above) -> "leap_ahead above=" + above;
+      case Command.BumpRevision(long above) -> "leap_ahead above=" + above;
       case Command.OrderedTxn txn -> "ordered_txn " + branches(txn.branches());
     };
   }
@@ -177,7 +177,7 @@ final class TextRecords implements DumpSink {
         };
   }
 
-  private String branches(Branches branches) {
+  private String branches(TxnTree branches) {
     return "compare="
         + branches.conditions().size()
         + branches.conditions().stream()
@@ -194,23 +194,23 @@ final class TextRecords implements DumpSink {
         + steps(branches.otherwise());
   }
 
-  private String steps(List<Branches.Step> steps) {
+  private String steps(List<TxnTree.Step> steps) {
     return steps.size()
         + steps.stream().map(step -> " [" + step(step) + "]").collect(Collectors.joining());
   }
 
-  private String step(Branches.Step step) {
+  private String step(TxnTree.Step step) {
     return switch (step) {
-      case Branches.Write.Put(Command.Put put) -> command(put);
-      case Branches.Write.Rewrite(Key key, Value value, Branches.Lifetime lifetime) ->
+      case TxnTree.Write.Put(Command.Put put) -> command(put);
+      case TxnTree.Write.Rewrite(Key key, Value value, TxnTree.Lifetime lifetime) ->
           "rewrite "
               + key(key)
               + (value == null ? "" : " " + value(value))
               + (lifetime == null
                   ? ""
                   : " deadline=" + deadline(lifetime.deadlineMillis()) + lease(lifetime.lease()));
-      case Branches.Write.Delete(KeyRange range) -> "delete " + range(range);
-      case Branches.Step.Nested(Branches branches) -> "txn " + branches(branches);
+      case TxnTree.Write.Delete(KeyRange range) -> "delete " + range(range);
+      case TxnTree.Step.Nested(TxnTree branches) -> "txn " + branches(branches);
     };
   }
 

@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.tools;
 
-import io.raftkv.adapters.storage.offline.IoFault;
+import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.bootstrap.config.NodeVersion;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
@@ -115,18 +115,18 @@ public final class Tools {
         (wrong, _) -> {
           String name = wrong.getCommandLine().getCommandSpec().qualifiedName();
           say(name, text(wrong) + "; see " + name + " --help");
-          return ToolFault.USAGE;
+          return ToolException.USAGE;
         });
     line.setExecutionExceptionHandler(
         (thrown, command, _) -> {
           String name = command.getCommandSpec().qualifiedName();
-          if (thrown instanceof ToolFault fault) {
+          if (thrown instanceof ToolException fault) {
             say(name, fault.text());
             return fault.exitCode();
           }
           if (thrown instanceof IOException fault) {
-            say(name, IoFault.describe(fault));
-            return ToolFault.FAILED;
+            say(name, IoErrors.describe(fault));
+            return ToolException.FAILED;
           }
           throw thrown;
         });
@@ -153,8 +153,8 @@ public final class Tools {
       CommandLine.ParseResult last = parsed.subcommand();
       say(
           (last == null ? parsed : last).commandSpec().qualifiedName(),
-          ToolFault.ofMemory(fault).text());
-      return ToolFault.FAILED;
+          ToolException.ofMemory(fault).text());
+      return ToolException.FAILED;
     }
   }
 
@@ -178,7 +178,7 @@ public final class Tools {
 
   private int usage(CommandLine line) {
     line.usage(err);
-    return ToolFault.USAGE;
+    return ToolException.USAGE;
   }
 
   /** Prints one line on standard error. */
@@ -209,7 +209,7 @@ public final class Tools {
       }
       out.flush();
     } catch (IOException e) {
-      throw ToolFault.ofOutput(e);
+      throw ToolException.ofOutput(e);
     }
   }
 

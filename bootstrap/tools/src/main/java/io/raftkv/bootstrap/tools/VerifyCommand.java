@@ -1,12 +1,12 @@
 package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.keyring.StoredKeys;
-import io.raftkv.adapters.storage.member.FirstMembers;
+import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.offline.FolderReport;
 import io.raftkv.adapters.storage.offline.MemberReport;
-import io.raftkv.adapters.storage.offline.MemberVerification;
+import io.raftkv.adapters.storage.offline.MemberVerifier;
 import io.raftkv.adapters.storage.offline.StoredShards;
-import io.raftkv.adapters.storage.offline.Verification;
+import io.raftkv.adapters.storage.offline.Verifier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -68,10 +68,11 @@ final class VerifyCommand implements Callable<Integer> {
           List.of("encrypted with the master key " + Quoted.line(stored.status().masterKey())));
     }
     NodeFolders first = new NodeFolders(0, dataDir, raftDir, stored.keys());
-    List<ToolFault> faults = new ArrayList<>(verify(first));
+    List<ToolException> faults = new ArrayList<>(verify(first));
     for (String fault : stored.faults()) {
       faults.add(
-          new ToolFault(ToolFault.FAILED, fault + "; a start writes it again from the other file"));
+          new ToolException(
+              ToolException.FAILED, fault + "; a start writes it again from the other file"));
     }
     for (NodeFolders shard : first.shards()) {
       faults.addAll(verify(shard));
@@ -83,22 +84,22 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   /** Verifies and prints one group, and returns the fault if it has one. */
-  private List<ToolFault> verify(NodeFolders group) throws IOException {
-    MemberVerification.Result result;
+  private List<ToolException> verify(NodeFolders group) throws IOException {
+    MemberVerifier.Result result;
     try (TerminalProgress progress = tools.progress("Verifying")) {
-      result = MemberVerification.of(group.data(), group.keys(), group.member(), progress);
+      result = MemberVerifier.of(group.data(), group.keys(), group.member(), progress);
     }
     return switch (result) {
-      case MemberVerification.Result.NoMember _ -> {
+      case MemberVerifier.Result.NoMember _ -> {
         // A shard without a member was just restored, or has never been used.
-        if (group.shard() == 0 || !FirstMembers.of(group.data()).isEmpty()) {
+        if (group.shard() == 0 || !InitialMembersFile.of(group.data()).isEmpty()) {
           alone(group);
         }
         yield List.of();
       }
-      case MemberVerification.Result.Unusable(String reason) ->
-          List.of(new ToolFault(ToolFault.FAILED, reason));
-      case MemberVerification.Result.Verified(MemberReport report) -> {
+      case MemberVerifier.Result.Unusable(String reason) ->
+          List.of(new ToolException(ToolException.FAILED, reason));
+      case MemberVerifier.Result.Verified(MemberReport report) -> {
         if (group.shard() == 0 && report.damage().isEmpty()) {
           tools.print(absentShards(group, report.identity().nodeId()));
         }
@@ -108,9 +109,9 @@ final class VerifyCommand implements Callable<Integer> {
     };
   }
 
-  private static ToolFault damage(NodeFolders group, MemberReport report) {
-    return new ToolFault(
-        ToolFault.FAILED,
+  private static ToolException damage(NodeFolders group, MemberReport report) {
+    return new ToolException(
+        ToolException.FAILED,
         group.data()
             + " is damaged: "
             + report.damage().getFirst()
@@ -136,17 +137,17 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private void alone(NodeFolders group) throws IOException {
-    Verification.Result result;
+    Verifier.Result result;
     try (TerminalProgress progress = tools.progress("Verifying")) {
-      result = Verification.of(group.data(), group.keys(), progress);
+      result = Verifier.of(group.data(), group.keys(), progress);
     }
     switch (result) {
-      case Verification.Result.Unusable(String reason) ->
-          throw new ToolFault(ToolFault.FAILED, reason);
-      case Verification.Result.Verified(FolderReport report) -> {
+      case Verifier.Result.Unusable(String reason) ->
+          throw new ToolException(ToolException.FAILED, reason);
+      case Verifier.Result.Verified(FolderReport report) -> {
         tools.print(group.title(ReportText.of(report)));
         if (!report.isSound()) {
-          throw new ToolFault(ToolFault.FAILED, damage(report));
+          throw new ToolException(ToolException.FAILED, damage(report));
         }
       }
     }
@@ -158,7 +159,7 @@ final class VerifyCommand implements Callable<Integer> {
         + report.damage().getFirst()
         + more(report.damage().size() - 1)
         + switch (report.start()) {
-          case FolderReport.Start.GoesOn _ ->
+          case FolderReport.Start.Proceeds _ ->
               "; a server would still start with it: start one, and take a backup";
           case FolderReport.Start.Refuses _ ->
               "; a server would not start with it: restore a backup into a new folder";

@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.adapters.backup.PlaceAddress;
+import io.raftkv.adapters.backup.BackupLocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ final class BackupCheckTest {
 
   private static List<Finding> check(Path place) {
     return new BackupCheck(
-            Checked.configuration("--backup.to=" + place), PlaceAddress.parse(place.toString()))
+            Checked.configuration("--backup.to=" + place), BackupLocation.parse(place.toString()))
         .look();
   }
 

@@ -3,8 +3,8 @@ package io.raftkv.bootstrap.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.testkit.tls.CertificateWish;
-import io.raftkv.testkit.tls.TestAuthority;
+import io.raftkv.testkit.tls.CertificateSpec;
+import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class CertificatesCheckTest {
-  private static final TestAuthority AUTHORITY = TestAuthority.named("authority");
+  private static final TestCa AUTHORITY = TestCa.named("authority");
 
   @TempDir Path folder;
   private Instant now = Instant.now();
 
-  private List<Finding> look(CertificateWish wish, String permissions, String raftHost)
+  private List<Finding> look(CertificateSpec wish, String permissions, String raftHost)
       throws IOException {
     Path certificate = folder.resolve("cert.pem");
     Path key = folder.resolve("key.pem");
@@ -42,20 +42,20 @@ final class CertificatesCheckTest {
 
   @Test
   void validFilesPassTheCheck() throws IOException {
-    List<Finding> findings = look(CertificateWish.node("n1"), "rw-r-----", "localhost");
+    List<Finding> findings = look(CertificateSpec.node("n1"), "rw-r-----", "localhost");
     assertEquals(
         "OK tls.cert_file, OK tls.cert_file, OK tls.key_file",
         Checked.brief(findings),
         findings::toString);
     assertEquals(
         "OK tls.cert_file, OK tls.cert_file, OK tls.key_file",
-        Checked.brief(look(CertificateWish.node("n1"), "rw-------", "127.0.0.1")));
+        Checked.brief(look(CertificateSpec.node("n1"), "rw-------", "127.0.0.1")));
   }
 
   @Test
   void aReadableKeyAMissingHostAndANearExpiryAreFound() throws IOException {
     now = now.plus(Duration.ofDays(350));
-    List<Finding> findings = look(CertificateWish.node("n1"), "rw-r--r--", "db.example");
+    List<Finding> findings = look(CertificateSpec.node("n1"), "rw-r--r--", "db.example");
     assertEquals(
         "WARN tls.cert_file, FAIL tls.cert_file, WARN tls.key_file",
         Checked.brief(findings),
@@ -66,7 +66,7 @@ final class CertificatesCheckTest {
   @Test
   void aKeyThatManyClientsRefuseIsFound() throws IOException {
     List<Finding> findings =
-        look(CertificateWish.node("n1").withKey("secp521r1"), "rw-------", "localhost");
+        look(CertificateSpec.node("n1").withKey("secp521r1"), "rw-------", "localhost");
     assertEquals(
         "OK tls.cert_file, WARN tls.cert_file, OK tls.cert_file, OK tls.key_file",
         Checked.brief(findings),
@@ -76,7 +76,7 @@ final class CertificatesCheckTest {
 
   @Test
   void filesThatPreventAStartAreReportedWithTheSameMessage() throws IOException {
-    List<Finding> findings = look(CertificateWish.client("c"), "rw-------", "localhost");
+    List<Finding> findings = look(CertificateSpec.client("c"), "rw-------", "localhost");
     assertEquals("FAIL certificates", Checked.brief(findings));
     assertTrue(findings.getFirst().text().startsWith("tls.cert_file "), findings::toString);
   }

@@ -16,11 +16,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the checks of ports, peers and clocks. */
 final class NetworkChecksTest {
-  private static final ListeningProcesses.Occupant OTHER =
-      new ListeningProcesses.Occupant(42, "other");
+  private static final ListeningProcesses.Owner OTHER = new ListeningProcesses.Owner(42, "other");
 
   /** Neighbours with fixed answers. */
-  private record FixedNeighbours(boolean runs, List<Node> others) implements Neighbours {
+  private record FixedNeighbours(boolean runs, List<Node> others) implements RunningNodes {
     @Override
     public Optional<Node> here() {
       return runs ? Optional.of(new Node("here", Duration.ZERO)) : Optional.empty();
@@ -42,7 +41,7 @@ final class NetworkChecksTest {
   private static PortsCheck ports(
       Configuration configuration,
       boolean runs,
-      IntFunction<Optional<ListeningProcesses.Occupant>> listening) {
+      IntFunction<Optional<ListeningProcesses.Owner>> listening) {
     return new PortsCheck(
         configuration, new FixedNeighbours(runs, List.of()), InetAddress::getByName, listening);
   }
@@ -116,11 +115,11 @@ final class NetworkChecksTest {
 
   @Test
   void clocksMayDifferByTwoSeconds() {
-    List<Neighbours.Node> others =
+    List<RunningNodes.Node> others =
         List.of(
-            new Neighbours.Node("a:1", Duration.ofMillis(-1_900)),
-            new Neighbours.Node("b:1", Duration.ofSeconds(70)),
-            new Neighbours.Node("c:1", Duration.ofSeconds(-3)));
+            new RunningNodes.Node("a:1", Duration.ofMillis(-1_900)),
+            new RunningNodes.Node("b:1", Duration.ofSeconds(70)),
+            new RunningNodes.Node("c:1", Duration.ofSeconds(-3)));
     List<Finding> findings = new ClockCheck(withPort(0), new FixedNeighbours(false, others)).look();
     assertEquals("OK clock, WARN clock, WARN clock", Checked.brief(findings));
     assertTrue(findings.get(1).text().startsWith("70 s behind that of b:1"));
@@ -131,11 +130,11 @@ final class NetworkChecksTest {
   void alarmsOfRunningNodesAreWarnings() {
     String answer =
         "{\"service\":\"RaftKV\",\"alarms\":[\"store_full\",\"later\"],\"endpoints\":{}}";
-    List<Neighbours.Node> others =
+    List<RunningNodes.Node> others =
         List.of(
-            new Neighbours.Node("b:1", Duration.ZERO, HttpNeighbours.alarms(answer)),
-            new Neighbours.Node("c:1", Duration.ZERO, HttpNeighbours.alarms("{}")),
-            new Neighbours.Node("here", Duration.ZERO));
+            new RunningNodes.Node("b:1", Duration.ZERO, HttpRunningNodes.alarms(answer)),
+            new RunningNodes.Node("c:1", Duration.ZERO, HttpRunningNodes.alarms("{}")),
+            new RunningNodes.Node("here", Duration.ZERO));
     List<Finding> findings = new AlarmsCheck(new FixedNeighbours(true, others)).look();
     assertEquals("OK alarms, WARN alarms, OK alarms", Checked.brief(findings));
     assertEquals("b:1 says: the store is full; later", findings.get(1).text());

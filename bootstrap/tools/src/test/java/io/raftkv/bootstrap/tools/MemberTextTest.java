@@ -2,16 +2,16 @@ package io.raftkv.bootstrap.tools;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.raftkv.application.port.StoppedMember;
+import io.raftkv.application.port.OfflineMember;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The output for people distinguishes a torn write from a damaged entry. */
 final class MemberTextTest {
-  private static final StoppedMember.Torn TORN = new StoppedMember.Torn("log_inprogress_0", 44, 9);
+  private static final OfflineMember.Torn TORN = new OfflineMember.Torn("log_inprogress_0", 44, 9);
 
-  private static List<String> end(StoppedMember.Torn torn, long acknowledged) {
-    return MemberText.end(new StoppedMember.Log.Sound("raft", 0, 5, 1, torn, acknowledged), 3);
+  private static List<String> end(OfflineMember.Torn torn, long acknowledged) {
+    return MemberText.end(new OfflineMember.Log.Sound("raft", 0, 5, 1, torn, acknowledged), 3);
   }
 
   @Test

@@ -74,12 +74,12 @@ final class ToolsTest {
         delete);
     append(log, new Command.Batch(List.of(put, delete)));
     append(log, new Command.SetDeadline(BINARY_KEY, Command.NO_DEADLINE));
-    append(log, new Command.Expire(List.of(new Command.Lapsed(BINARY_KEY, 2))));
+    append(log, new Command.Expire(List.of(new Command.ExpiredKey(BINARY_KEY, 2))));
     assertInstanceOf(SnapshotReply.Taken.class, log.snapshot().join());
     append(
         log,
         new Command.Put(Key.of("c"), Value.EMPTY, 0, new Precondition.VersionIs(3)),
-        new Command.Once(
+        new Command.Idempotent(
             new RequestId("client-1", 7),
             new Command.Delete(Key.of("d"), new Precondition.Exists())));
     log.close();

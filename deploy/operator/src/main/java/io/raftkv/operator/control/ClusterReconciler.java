@@ -18,7 +18,7 @@ import io.javaoperatorsdk.operator.processing.event.source.informer.InformerEven
 import io.raftkv.operator.api.ClusterStatus;
 import io.raftkv.operator.api.RaftKVCluster;
 import io.raftkv.operator.plan.Problem;
-import io.raftkv.operator.shape.Names;
+import io.raftkv.operator.shape.ObjectNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -37,7 +37,7 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
   private static final Duration BLOCKED = Duration.ofSeconds(5);
 
   private final StoreClients clients;
-  private final Cache<String, Memory> memories =
+  private final Cache<String, ReconcileCache> memories =
       Caffeine.newBuilder().expireAfterAccess(Duration.ofMinutes(10)).build();
 
   /** Creates the controller. */
@@ -56,12 +56,13 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
     return new InformerEventSource<>(
         InformerEventSourceConfiguration.from(type, RaftKVCluster.class)
             .withNamespacesInheritedFromController()
-            .withLabelSelector(Names.MANAGED_BY + "=" + Names.OPERATOR + "," + Names.INSTANCE)
+            .withLabelSelector(
+                ObjectNames.MANAGED_BY + "=" + ObjectNames.OPERATOR + "," + ObjectNames.INSTANCE)
             .withSecondaryToPrimaryMapper(
                 object ->
                     Set.of(
                         new ResourceID(
-                            object.getMetadata().getLabels().get(Names.INSTANCE),
+                            object.getMetadata().getLabels().get(ObjectNames.INSTANCE),
                             object.getMetadata().getNamespace())))
             .build(),
         context);
@@ -78,7 +79,7 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
         return UpdateControl.noUpdate();
       }
       return UpdateControl.<RaftKVCluster>noUpdate()
-          .rescheduleAfter(reconcile(new Scope(cluster, kube, Instant.now())));
+          .rescheduleAfter(reconcile(new ReconcileContext(cluster, kube, Instant.now())));
     } catch (KubernetesClientException fault) {
       LOG.log(
           fault.getCode() == 409 ? Level.DEBUG : Level.WARN,
@@ -90,7 +91,7 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
     }
   }
 
-  private Duration reconcile(Scope scope) {
+  private Duration reconcile(ReconcileContext scope) {
     RaftKVCluster cluster = scope.cluster();
     ClusterStatus before = cluster.getStatus();
     Conditions conditions =
@@ -98,10 +99,13 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
             before == null ? List.of() : before.conditions(),
             cluster.getMetadata().getGeneration(),
             scope.now());
-    Round.Result result;
+    Reconciliation.Result result;
     try {
       result =
-          new Round(scope, memories.get(cluster.getMetadata().getUid(), _ -> new Memory()), clients)
+          new Reconciliation(
+                  scope,
+                  memories.get(cluster.getMetadata().getUid(), _ -> new ReconcileCache()),
+                  clients)
               .run(conditions);
     } catch (Blocked blocked) {
       result = blocked(before, conditions, blocked.problem());
@@ -121,7 +125,7 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
   }
 
   /** Returns the last status with the reason why the operator cannot go on. */
-  private static Round.Result blocked(
+  private static Reconciliation.Result blocked(
       @Nullable ClusterStatus before, Conditions conditions, Problem problem) {
     Condition ready = Conditions.find(conditions.before(), "Ready");
     List<Condition> now =
@@ -129,7 +133,7 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
             ready != null ? ready : conditions.of("Ready", false, "NotFormed", problem.message()),
             conditions.of("Progressing", true, "Blocked", problem.message()),
             conditions.of("Degraded", true, problem.kind().reason(), problem.message()));
-    return new Round.Result(
+    return new Reconciliation.Result(
         before == null
             ? new ClusterStatus(
                 conditions.generation(),
@@ -160,7 +164,8 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
         BLOCKED);
   }
 
-  private static void announce(Scope scope, List<Condition> before, List<Condition> after) {
+  private static void announce(
+      ReconcileContext scope, List<Condition> before, List<Condition> after) {
     for (Condition condition : after) {
       Condition earlier = Conditions.find(before, condition.getType());
       boolean changed = earlier == null || !earlier.getReason().equals(condition.getReason());

@@ -3,7 +3,7 @@ package io.raftkv.operator.control;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.raftkv.operator.shape.Names;
+import io.raftkv.operator.shape.ObjectNames;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** The pods and claims of a cluster at one moment, by their names. */
 record Inventory(Map<String, Pod> pods, Map<String, PersistentVolumeClaim> claims) {
-  static Inventory read(Kube kube, Names names) {
+  static Inventory read(Kube kube, ObjectNames names) {
     return new Inventory(byName(kube.pods(names.owned())), byName(kube.claims(names.owned())));
   }
 
@@ -28,13 +28,13 @@ record Inventory(Map<String, Pod> pods, Map<String, PersistentVolumeClaim> claim
         .map(object -> object.getMetadata().getLabels())
         .filter(
             labels ->
-                Stream.of(Names.TIMELINE, Names.ORDINAL)
+                Stream.of(ObjectNames.TIMELINE, ObjectNames.ORDINAL)
                     .allMatch(label -> labels.getOrDefault(label, "").matches("[0-9]{1,4}")))
         .forEach(
             labels ->
                 sizes.merge(
-                    Integer.valueOf(labels.get(Names.TIMELINE)),
-                    Integer.parseInt(labels.get(Names.ORDINAL)) + 1,
+                    Integer.valueOf(labels.get(ObjectNames.TIMELINE)),
+                    Integer.parseInt(labels.get(ObjectNames.ORDINAL)) + 1,
                     Math::max));
     return sizes;
   }

@@ -16,7 +16,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.raftkv.operator.api.RaftKVUser;
-import io.raftkv.operator.shape.Names;
+import io.raftkv.operator.shape.ObjectNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -168,7 +168,7 @@ record Kube(KubernetesClient client, String namespace) {
             .withLastTimestamp(now)
             .withCount(1)
             .withNewSource()
-            .withComponent(Names.OPERATOR)
+            .withComponent(ObjectNames.OPERATOR)
             .endSource()
             .build();
     try {
@@ -192,7 +192,7 @@ record Kube(KubernetesClient client, String namespace) {
         .patch(
             new PatchContext.Builder()
                 .withPatchType(PatchType.SERVER_SIDE_APPLY)
-                .withFieldManager(Names.OPERATOR)
+                .withFieldManager(ObjectNames.OPERATOR)
                 .withForce(true)
                 .build());
   }
@@ -208,7 +208,7 @@ record Kube(KubernetesClient client, String namespace) {
   }
 
   /** Returns whether the operator made the object for this cluster. */
-  static boolean belongs(HasMetadata object, Names names) {
+  static boolean belongs(HasMetadata object, ObjectNames names) {
     return object.getMetadata().getLabels().entrySet().containsAll(names.owned().entrySet());
   }
 

@@ -3,10 +3,10 @@ package io.raftkv.operator.control;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.raftkv.operator.api.ClusterSpec;
-import io.raftkv.operator.plan.Ledger;
+import io.raftkv.operator.plan.OperatorState;
 import io.raftkv.operator.plan.Problem;
 import io.raftkv.operator.shape.Environment;
-import io.raftkv.operator.shape.Names;
+import io.raftkv.operator.shape.ObjectNames;
 import io.raftkv.operator.shape.Pods;
 import io.raftkv.operator.store.StoreClient;
 import io.raftkv.operator.tls.Pem;
@@ -30,15 +30,15 @@ final class Secrets {
   private static final List<String> AUTH = List.of(ADMIN_PASSWORD, "jwt_secret", "cluster_token");
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  private final Scope scope;
+  private final ReconcileContext scope;
   private final Kube kube;
-  private final Names names;
+  private final ObjectNames names;
   private final ClusterSpec spec;
   private final Map<String, Map<String, String>> known = new HashMap<>();
 
   private @Nullable Problem taken;
 
-  Secrets(Scope scope) {
+  Secrets(ReconcileContext scope) {
     this.scope = scope;
     kube = scope.kube();
     names = scope.names();
@@ -53,7 +53,7 @@ final class Secrets {
   }
 
   /** Creates and renews the operator's own Secrets. */
-  void provide(Ledger ledger) {
+  void provide(OperatorState ledger) {
     if (spec.auth().existingSecret().isEmpty()) {
       String name = names.authSecret(spec);
       Secret present = kube.secret(name);
@@ -74,7 +74,7 @@ final class Secrets {
         .ifPresent(this::renew);
   }
 
-  private Stream<ClusterSpec> specs(Ledger ledger) {
+  private Stream<ClusterSpec> specs(OperatorState ledger) {
     return ledger.proven() == null ? Stream.of(spec) : Stream.of(spec, ledger.proven().spec());
   }
 
@@ -181,7 +181,7 @@ final class Secrets {
   }
 
   /** Returns the client for the nodes of the present spec, of the proven one, and of the pods. */
-  StoreClient client(StoreClients clients, Ledger ledger, Collection<Pod> pods) {
+  StoreClient client(StoreClients clients, OperatorState ledger, Collection<Pod> pods) {
     String authorities = authorities(specs(ledger), pods);
     String password =
         Stream.concat(

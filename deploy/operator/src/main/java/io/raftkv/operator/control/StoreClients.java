@@ -4,7 +4,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.raftkv.operator.plan.Transport;
-import io.raftkv.operator.shape.Names;
+import io.raftkv.operator.shape.ObjectNames;
 import io.raftkv.operator.shape.Pods;
 import io.raftkv.operator.store.StoreClient;
 import java.net.URI;
@@ -24,7 +24,7 @@ public final class StoreClients {
   /** Creates the set, without clients. */
   public StoreClients() {}
 
-  StoreClient of(Names names, String authorities, String password) {
+  StoreClient of(ObjectNames names, String authorities, String password) {
     return clients.get(
         new Key(names.serviceHost(), authorities, password),
         key -> new StoreClient(key.authorities(), key.host(), key.password()));
@@ -42,7 +42,7 @@ public final class StoreClients {
     boolean tls =
         transport == Transport.TLS || (transport == Transport.BOTH && client.hasAuthorities());
     return client.at(
-        URI.create((tls ? "https://" : "http://") + host + ":" + Names.HTTP_PORT),
+        URI.create((tls ? "https://" : "http://") + host + ":" + ObjectNames.HTTP_PORT),
         pod.getMetadata().getUid(),
         Pods.hasAuth(pod));
   }

@@ -14,12 +14,12 @@ import io.raftkv.operator.api.ClusterStatus;
 import io.raftkv.operator.api.RaftKVCluster;
 import io.raftkv.operator.api.RaftKVUser;
 import io.raftkv.operator.api.UserStatus;
-import io.raftkv.operator.plan.Ledger;
+import io.raftkv.operator.plan.OperatorState;
 import io.raftkv.operator.shape.Pods;
 import io.raftkv.operator.store.Account;
 import io.raftkv.operator.store.Accounts;
 import io.raftkv.operator.store.StoreClient;
-import io.raftkv.operator.store.StoreFault;
+import io.raftkv.operator.store.StoreException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -96,9 +96,9 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
           "the cluster " + name + " has no users, because its spec.auth.enabled is false");
     }
     Secret secret = kube.secret(user.secretName());
-    Scope scope = new Scope(cluster, kube, Instant.now());
+    ReconcileContext scope = new ReconcileContext(cluster, kube, Instant.now());
     Secrets secrets = new Secrets(scope);
-    if (secret != null && !Credentials.belongs(secret, user)) {
+    if (secret != null && !UserSecret.belongs(secret, user)) {
       restrict(scope, secrets, user);
       return new Outcome(
           false,
@@ -107,9 +107,9 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
               + user.secretName()
               + " exists, and the operator did not make it for this user; delete it, or set another secretName");
     }
-    Credentials credentials = Credentials.due(secret, user.getSpec(), scope.now());
+    UserSecret credentials = UserSecret.due(secret, user.getSpec(), scope.now());
     Account account = credentials.account(user);
-    List<Object> state = List.of(account, Scope.mark(cluster), timeline(cluster));
+    List<Object> state = List.of(account, ReconcileContext.mark(cluster), timeline(cluster));
     if (!state.equals(ensured.getIfPresent(user.getMetadata().getUid()))) {
       RaftKVUser first = holders(kube, user).findFirst().orElse(user);
       if (!first.getMetadata().getUid().equals(user.getMetadata().getUid())) {
@@ -142,10 +142,10 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
   }
 
   /** Takes rights from a user who keeps its earlier credentials. The next round tries again. */
-  private void restrict(Scope scope, Secrets secrets, RaftKVUser user) {
+  private void restrict(ReconcileContext scope, Secrets secrets, RaftKVUser user) {
     if (user.getStatus() != null && user.getStatus().secretName() != null) {
       ensured.invalidate(user.getMetadata().getUid());
-      Account account = Credentials.stored(null).account(user);
+      Account account = UserSecret.stored(null).account(user);
       Outcome failure = change(scope, secrets, accounts -> accounts.restrict(account));
       if (failure != null) {
         LOG.warn(
@@ -155,7 +155,8 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
   }
 
   /** Changes the users of the store. Returns why that has failed, or null. */
-  private @Nullable Outcome change(Scope scope, Secrets secrets, Consumer<Accounts> change) {
+  private @Nullable Outcome change(
+      ReconcileContext scope, Secrets secrets, Consumer<Accounts> change) {
     Accounts accounts = accounts(scope, secrets);
     if (accounts == null) {
       return new Outcome(
@@ -164,7 +165,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
     try {
       change.accept(accounts);
       return null;
-    } catch (StoreFault fault) {
+    } catch (StoreException fault) {
       return new Outcome(
           false, fault.passes() ? WAITING : "Refused", String.valueOf(fault.getMessage()));
     }
@@ -191,20 +192,20 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
         .filter(other -> !other.isMarkedForDeletion() && other.username().equals(user.username()));
   }
 
-  private static List<Pod> servingPods(Scope scope) {
+  private static List<Pod> servingPods(ReconcileContext scope) {
     return scope.kube().pods(scope.names().labels(timeline(scope.cluster())));
   }
 
   /** Returns the accounts at a node that serves; null if there is none. */
-  private @Nullable Accounts accounts(Scope scope, Secrets secrets) {
+  private @Nullable Accounts accounts(ReconcileContext scope, Secrets secrets) {
     List<Pod> pods = servingPods(scope);
-    StoreClient client = secrets.client(clients, Ledger.EMPTY, pods);
+    StoreClient client = secrets.client(clients, OperatorState.EMPTY, pods);
     return pods.stream()
         .filter(pod -> Diagnosis.isReady(pod) && Pods.hasAuth(pod))
         .map(pod -> StoreClients.endpoint(client, pod))
         .filter(Objects::nonNull)
         .findFirst()
-        .map(node -> new Accounts(node, Scope.mark(scope.cluster())))
+        .map(node -> new Accounts(node, ReconcileContext.mark(scope.cluster())))
         .orElse(null);
   }
 
@@ -213,7 +214,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
     String earlierSecret = before == null ? null : before.secretName();
     if (outcome.ready() && earlierSecret != null && !earlierSecret.equals(user.secretName())) {
       Secret left = kube.secret(earlierSecret);
-      if (left != null && Credentials.belongs(left, user)) {
+      if (left != null && UserSecret.belongs(left, user)) {
         kube.client().resource(left).delete();
       }
     }
@@ -268,7 +269,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
         || holders(kube, user).findAny().isPresent()) {
       return null;
     }
-    Scope scope = new Scope(cluster, kube, Instant.now());
+    ReconcileContext scope = new ReconcileContext(cluster, kube, Instant.now());
     Accounts accounts = accounts(scope, new Secrets(scope));
     if (accounts == null) {
       return "the cluster does not serve";
@@ -276,7 +277,7 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
     try {
       accounts.delete(user.username());
       return null;
-    } catch (StoreFault fault) {
+    } catch (StoreException fault) {
       return fault.getMessage();
     }
   }

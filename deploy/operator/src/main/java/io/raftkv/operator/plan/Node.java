@@ -41,7 +41,7 @@ public record Node(
   }
 
   /** A wish for a healthy pod, by an annotation or by its volume. */
-  public enum Wish {
+  public enum RequestedAction {
     NONE,
     RESTART,
     REPLACE
@@ -54,7 +54,8 @@ public record Node(
    * @param since when the node became healthy, or ceased to be so; for a stuck pod, when it should
    *     have stopped
    */
-  public record Pod(Shape shape, Phase phase, boolean answers, Instant since, Wish wish) {}
+  public record Pod(
+      PodFingerprint shape, Phase phase, boolean answers, Instant since, RequestedAction wish) {}
 
   /** Returns whether the node serves, votes and has caught up. */
   public boolean healthy() {
@@ -65,7 +66,7 @@ public record Node(
     return pod != null && pod.phase() == phase;
   }
 
-  boolean runs(Shape shape) {
+  boolean runs(PodFingerprint shape) {
     return pod != null && pod.shape().equals(shape);
   }
 
@@ -73,7 +74,7 @@ public record Node(
     return pod != null && pod.answers();
   }
 
-  boolean wishes(Wish wish) {
+  boolean wishes(RequestedAction wish) {
     return pod != null && pod.wish() == wish;
   }
 

@@ -55,7 +55,7 @@ public record NodeSet(
         || (problem != null
             && problem.kind() == Problem.Kind.MASTER_KEY
             && node.claim() == Node.Claim.BOUND
-            && !node.wishes(Node.Wish.REPLACE));
+            && !node.wishes(Node.RequestedAction.REPLACE));
   }
 
   boolean areHealthyBesides(Node node) {

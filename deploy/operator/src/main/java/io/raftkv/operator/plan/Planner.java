@@ -13,17 +13,17 @@ public final class Planner {
   private Planner() {}
 
   /** Returns the most urgent step that is safe now. */
-  public static Step next(Situation situation) {
+  public static Step next(PlannerInput situation) {
     if (situation.spec().paused()) {
       return Step.waiting(
           "Paused", "spec.paused is true, so the operator changes no pod and no volume");
     }
-    Ledger.Timeline serving = situation.ledger().serving();
+    OperatorState.Timeline serving = situation.ledger().serving();
     List<Step> steps =
         Stream.of(
-                Retirement.step(situation),
-                serving == null ? null : new Repair(situation, serving).step(),
-                new Formation(situation).step())
+                CleanupPlan.step(situation),
+                serving == null ? null : new RepairPlan(situation, serving).step(),
+                new BootstrapPlan(situation).step())
             .filter(Objects::nonNull)
             .toList();
     Optional<Step> urgent = steps.stream().filter(Step::acts).findFirst();
@@ -39,7 +39,7 @@ public final class Planner {
         || situation.ledger().departure() != null) {
       return steps.getLast();
     }
-    Step change = new Change(situation, serving).step();
+    Step change = new RolloutPlan(situation, serving).step();
     return change.acts() || steps.isEmpty() ? change : steps.getLast();
   }
 }

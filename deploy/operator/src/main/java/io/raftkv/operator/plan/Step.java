@@ -15,19 +15,19 @@ public record Step(Action action, String reason, String message) {
   public sealed interface Action {}
 
   /** The action of a cluster that is as its spec says. */
-  public record Rest() implements Action {}
+  public record Idle() implements Action {}
 
   /** The action while nothing can be done. */
   public record Wait() implements Action {}
 
   /** Writes the ledger. */
-  public record Save(Ledger ledger) implements Action {}
+  public record Save(OperatorState ledger) implements Action {}
 
   /**
    * Gives the new timeline the users' present credentials, and then writes the ledger that lets it
    * serve.
    */
-  public record Promote(int timeline, Ledger ledger) implements Action {}
+  public record Promote(int timeline, OperatorState ledger) implements Action {}
 
   /** Creates a node's claim. */
   public record CreateClaim(int timeline, int ordinal) implements Action {}
@@ -60,7 +60,7 @@ public record Step(Action action, String reason, String message) {
     return new Step(new Wait(), reason, message);
   }
 
-  static Step saving(Ledger ledger, String reason, String message) {
+  static Step saving(OperatorState ledger, String reason, String message) {
     return new Step(new Save(ledger), reason, message);
   }
 
@@ -74,6 +74,6 @@ public record Step(Action action, String reason, String message) {
 
   /** Returns whether the step changes anything. */
   public boolean acts() {
-    return !(action instanceof Wait || action instanceof Rest);
+    return !(action instanceof Wait || action instanceof Idle);
   }
 }

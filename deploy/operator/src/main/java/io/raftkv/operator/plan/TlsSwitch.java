@@ -19,16 +19,16 @@ public final class TlsSwitch {
    * @param timelines the nodes of each timeline, by its number
    */
   public static ClusterSpec nextSpec(
-      ClusterSpec spec, Ledger ledger, Map<Integer, NodeSet> timelines) {
-    Ledger.Timeline serving = ledger.serving();
+      ClusterSpec spec, OperatorState ledger, Map<Integer, NodeSet> timelines) {
+    OperatorState.Timeline serving = ledger.serving();
     if (serving == null || ledger.lacksDataOf(spec)) {
       return spec; // new nodes never connect to the serving ones
     }
     // The proven spec counts like a pod, because an evicted pod may come back with it.
-    Ledger.Proven proven = ledger.proven();
+    OperatorState.Proven proven = ledger.proven();
     boolean connects =
         Stream.concat(
-                Stream.ofNullable(proven).map(Ledger.Proven::shape),
+                Stream.ofNullable(proven).map(OperatorState.Proven::shape),
                 timelines.getOrDefault(serving.number(), NodeSet.EMPTY).nodes().stream()
                     .map(Node::pod)
                     .filter(Objects::nonNull)

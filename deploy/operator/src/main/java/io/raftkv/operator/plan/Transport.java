@@ -8,7 +8,7 @@ public enum Transport {
   BOTH("https+plain"),
   TLS("https");
 
-  /** The beginning of a {@linkplain Shape#mode mode}. */
+  /** The beginning of a {@linkplain PodFingerprint#mode mode}. */
   final String word;
 
   Transport(String word) {
@@ -23,7 +23,7 @@ public enum Transport {
     return spec.tls().allowPlain() ? BOTH : TLS;
   }
 
-  /** Returns the transport of a node with this {@linkplain Shape#mode mode}. */
+  /** Returns the transport of a node with this {@linkplain PodFingerprint#mode mode}. */
   public static Transport of(String mode) {
     if (!mode.startsWith(TLS.word)) {
       return PLAIN;

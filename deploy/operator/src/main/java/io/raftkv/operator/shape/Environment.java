@@ -79,7 +79,7 @@ public final class Environment {
   }
 
   /** Returns the variables that all servers of a cluster share. */
-  static List<EnvVar> server(Names names, ClusterSpec spec) {
+  static List<EnvVar> server(ObjectNames names, ClusterSpec spec) {
     List<EnvVar> variables = common(spec);
     String secret = names.authSecret(spec);
     variables.add(setting("raft.enabled", "true"));

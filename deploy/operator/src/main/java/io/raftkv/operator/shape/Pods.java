@@ -20,8 +20,8 @@ import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.raftkv.operator.api.ClusterSpec;
-import io.raftkv.operator.plan.Ledger;
-import io.raftkv.operator.plan.Shape;
+import io.raftkv.operator.plan.OperatorState;
+import io.raftkv.operator.plan.PodFingerprint;
 import io.raftkv.operator.plan.Transport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pods of a cluster for one spec. The file {@code pod.yaml} has the parts that never change.
  */
-public record Pods(Names names, ClusterSpec spec) {
+public record Pods(ObjectNames names, ClusterSpec spec) {
   /** The name of the container that runs {@code raftkv restore}. */
   public static final String RESTORE = "restore";
 
@@ -62,18 +62,22 @@ public record Pods(Names names, ClusterSpec spec) {
    *
    * @param secrets a text that changes with the Secrets that a server reads only at its start
    */
-  public Shape shape(String secrets) {
-    return new Shape(Digests.of(SERIALIZATION.asJson(template(0)) + secrets), Shape.mode(spec));
+  public PodFingerprint shape(String secrets) {
+    return new PodFingerprint(
+        Digests.of(SERIALIZATION.asJson(template(0)) + secrets), PodFingerprint.mode(spec));
   }
 
   /** Returns the connections that the pod's server accepts. */
   public static Transport transport(Pod pod) {
-    return Transport.of(pod.getMetadata().getAnnotations().getOrDefault(Names.MODE, ""));
+    return Transport.of(pod.getMetadata().getAnnotations().getOrDefault(ObjectNames.MODE, ""));
   }
 
   /** Returns whether the pod's server has users. */
   public static boolean hasAuth(Pod pod) {
-    return pod.getMetadata().getAnnotations().getOrDefault(Names.MODE, "").endsWith(Shape.AUTH);
+    return pod.getMetadata()
+        .getAnnotations()
+        .getOrDefault(ObjectNames.MODE, "")
+        .endsWith(PodFingerprint.AUTH);
   }
 
   /** Returns the names of the Secrets from which the pods have their certificates. */
@@ -110,19 +114,20 @@ public record Pods(Names names, ClusterSpec spec) {
    * Returns the pod of a node that has data or joins. Such a node can never create a second
    * cluster.
    */
-  public Pod member(Ledger.Timeline timeline, int ordinal, Shape shape) {
+  public Pod member(OperatorState.Timeline timeline, int ordinal, PodFingerprint shape) {
     String node = names.node(timeline.number(), ordinal);
     Pod pod = template(timeline.number());
     ObjectMeta own = names.metadata(node, timeline.number(), ordinal);
-    own.getLabels().put(Names.APPLICATION, Names.NODE_APPLICATION);
-    own.getLabels().put(Names.REVISION, shape.revision());
+    own.getLabels().put(ObjectNames.APPLICATION, ObjectNames.NODE_APPLICATION);
+    own.getLabels().put(ObjectNames.REVISION, shape.revision());
     pod.getMetadata().getLabels().forEach(own.getLabels()::putIfAbsent);
     own.getAnnotations().putAll(pod.getMetadata().getAnnotations());
-    own.getAnnotations().putAll(Map.of(Names.MODE, shape.mode(), Names.VERSION, spec.version()));
+    own.getAnnotations()
+        .putAll(Map.of(ObjectNames.MODE, shape.mode(), ObjectNames.VERSION, spec.version()));
     pod.setMetadata(own);
     pod.getSpec().setHostname(node);
     pod.getSpec().setSubdomain(names.peers());
-    pod.getSpec().getVolumes().add(claim("data", Names.claim(node)));
+    pod.getSpec().getVolumes().add(claim("data", ObjectNames.claim(node)));
     List<String> others =
         nodes(timeline)
             .filter(other -> timeline.size() == 1 || !other.equals(node))
@@ -139,8 +144,8 @@ public record Pods(Names names, ClusterSpec spec) {
    * Returns the pod of a node that creates its timeline with the others, after it has restored the
    * timeline's backup.
    */
-  public Pod founder(Ledger.Timeline timeline, int ordinal, Shape shape) {
-    boolean resets = timeline.stage() == Ledger.Stage.RESETTING_ADMIN;
+  public Pod founder(OperatorState.Timeline timeline, int ordinal, PodFingerprint shape) {
+    boolean resets = timeline.stage() == OperatorState.Stage.RESETTING_ADMIN;
     Pod pod = member(timeline, ordinal, resets ? shape.resettingAdmin() : shape);
     String founders =
         nodes(timeline)
@@ -165,8 +170,11 @@ public record Pods(Names names, ClusterSpec spec) {
     return pod;
   }
 
-  /** Returns the label {@link Names#REVISION} of the pod that verifies the backup of this spec. */
-  public String checkRevision(Shape shape, String restoreSecret) {
+  /**
+   * Returns the label {@link ObjectNames#REVISION} of the pod that verifies the backup of this
+   * spec.
+   */
+  public String checkRevision(PodFingerprint shape, String restoreSecret) {
     return Digests.of(
         shape.revision()
             + spec.restore().request()
@@ -187,10 +195,12 @@ public record Pods(Names names, ClusterSpec spec) {
     restore.getVolumeMounts().removeIf(mount -> mount.getName().equals("data"));
     ObjectMeta own = names.metadata(names.check());
     own.getLabels()
-        .putAll(Map.of(Names.APPLICATION, "raftkv-restore-check", Names.REVISION, revision));
+        .putAll(
+            Map.of(
+                ObjectNames.APPLICATION, "raftkv-restore-check", ObjectNames.REVISION, revision));
     own.setAnnotations(pod.getMetadata().getAnnotations());
     pod.getMetadata().getLabels().forEach(own.getLabels()::putIfAbsent);
-    own.getLabels().remove(Names.TIMELINE); // with this label, the pod would count as a node
+    own.getLabels().remove(ObjectNames.TIMELINE); // with this label, the pod would count as a node
     pod.setMetadata(own);
     pod.getSpec().setContainers(List.of(restore));
     pod.getSpec().setRestartPolicy("OnFailure");
@@ -232,17 +242,17 @@ public record Pods(Names names, ClusterSpec spec) {
   /** Returns the URLs of another node. While TLS is switched, it may accept only one of them. */
   private Stream<String> joinUrls(String host) {
     return Transport.of(spec) == Transport.BOTH
-        ? Stream.of(Names.url(true, host), Names.url(false, host))
-        : Stream.of(Names.url(spec.tls().enabled(), host));
+        ? Stream.of(ObjectNames.url(true, host), ObjectNames.url(false, host))
+        : Stream.of(ObjectNames.url(spec.tls().enabled(), host));
   }
 
-  private Stream<String> nodes(Ledger.Timeline timeline) {
+  private Stream<String> nodes(OperatorState.Timeline timeline) {
     return IntStream.range(0, timeline.size())
         .mapToObj(ordinal -> names.node(timeline.number(), ordinal));
   }
 
   private String raftAddress(String node) {
-    return names.host(node) + ":" + Names.RAFT_PORT;
+    return names.host(node) + ":" + ObjectNames.RAFT_PORT;
   }
 
   private static Container container(Pod pod) {

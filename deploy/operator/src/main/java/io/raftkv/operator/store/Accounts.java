@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The users of a store that the operator manages. Each method may be repeated, blocks, and throws
- * {@link StoreFault} if the node refuses.
+ * {@link StoreException} if the node refuses.
  *
  * @param owner a mark of the cluster in the names of its API keys
  */
@@ -76,7 +76,7 @@ public record Accounts(StoreClient.Endpoint node, String owner) {
       for (String role : Reply.texts(user.path("named_roles"))) {
         node.call("POST", path + "/revoke", Map.of("role", role)).orThrow();
       }
-    } catch (StoreFault fault) {
+    } catch (StoreException fault) {
       if (!fault.refusesContent() || !exceeds(node.call("GET", path, null).orThrow(), account)) {
         throw fault;
       }

@@ -28,11 +28,11 @@ public record Reply(int status, JsonNode body) {
   /**
    * Returns the body of a request that succeeded.
    *
-   * @throws StoreFault if the request failed
+   * @throws StoreException if the request failed
    */
   public JsonNode orThrow() {
     if (!ok()) {
-      throw new StoreFault(status, error());
+      throw new StoreException(status, error());
     }
     return body;
   }

@@ -51,13 +51,13 @@ public record Renewal(
    * is due.
    */
   public Map<String, String> authorities(Map<String, String> stored, Instant now) {
-    List<Issued> valid = new ArrayList<>(valid(stored, now));
+    List<CertifiedKeyPair> valid = new ArrayList<>(valid(stored, now));
     if (valid.isEmpty()
         || !now.isBefore(partWay(valid.getLast().made(), valid.getLast().end(), 2, 3))) {
-      valid.add(Issued.authority(now, now.plus(authorityValidity)));
+      valid.add(CertifiedKeyPair.authority(now, now.plus(authorityValidity)));
     }
     Map<String, String> contents = new TreeMap<>();
-    for (Issued authority : valid) {
+    for (CertifiedKeyPair authority : valid) {
       String name = authority.certificate().getSerialNumber().toString(16);
       contents.put(name + CERTIFICATE, Pem.text(authority.certificate()));
       contents.put(name + KEY, stored.getOrDefault(name + KEY, Pem.text(authority.key())));
@@ -72,25 +72,25 @@ public record Renewal(
    */
   public Map<String, String> nodes(
       Map<String, String> stored, Map<String, String> authorities, Instant now) {
-    List<Issued> valid = valid(authorities, now);
+    List<CertifiedKeyPair> valid = valid(authorities, now);
     // An authority whose key was lost stays trusted, so that the nodes keep talking to each other.
     List<X509Certificate> trusted =
         Stream.concat(
                 Pem.certificates(stored.get("ca.crt")).stream(),
-                valid.stream().map(Issued::certificate))
+                valid.stream().map(CertifiedKeyPair::certificate))
             .filter(authority -> authority.getNotAfter().toInstant().isAfter(now))
             .distinct()
             .toList();
     Map<String, String> contents = new TreeMap<>(stored);
     contents.put("ca.crt", trusted.stream().map(Pem::text).collect(Collectors.joining()));
-    Issued signer = signer(valid, now);
+    CertifiedKeyPair signer = signer(valid, now);
     Instant end =
         Stream.of(now.plus(validity).truncatedTo(ChronoUnit.SECONDS), signer.end())
             .min(Comparator.naturalOrder())
             .orElseThrow();
-    Issued present = Issued.read(stored.get("tls.crt"), stored.get("tls.key"));
+    CertifiedKeyPair present = CertifiedKeyPair.read(stored.get("tls.crt"), stored.get("tls.key"));
     if (present == null || isDue(present, trusted, now, end)) {
-      Issued fresh = signer.issue(hosts, now, end);
+      CertifiedKeyPair fresh = signer.issue(hosts, now, end);
       contents.put("tls.crt", Pem.text(fresh.certificate()));
       contents.put("tls.key", Pem.text(fresh.key()));
     }
@@ -98,7 +98,7 @@ public record Renewal(
   }
 
   private boolean isDue(
-      Issued present, List<X509Certificate> trusted, Instant now, Instant possibleEnd) {
+      CertifiedKeyPair present, List<X509Certificate> trusted, Instant now, Instant possibleEnd) {
     return !present.names(hosts)
         || trusted.stream()
             .noneMatch(
@@ -110,9 +110,9 @@ public record Renewal(
         || (!now.isBefore(present.end().minus(renewBefore)) && possibleEnd.isAfter(present.end()));
   }
 
-  private static Issued signer(List<Issued> valid, Instant now) {
-    Issued signer = valid.getFirst();
-    for (Issued newer : valid) {
+  private static CertifiedKeyPair signer(List<CertifiedKeyPair> valid, Instant now) {
+    CertifiedKeyPair signer = valid.getFirst();
+    for (CertifiedKeyPair newer : valid) {
       if (!now.isBefore(partWay(newer.made(), signer.end(), 1, 2))) {
         signer = newer;
       }
@@ -125,13 +125,15 @@ public record Renewal(
   }
 
   /** Returns the authorities that have not expired, oldest first. */
-  private static List<Issued> valid(Map<String, String> stored, Instant now) {
+  private static List<CertifiedKeyPair> valid(Map<String, String> stored, Instant now) {
     return stored.keySet().stream()
         .filter(name -> name.endsWith(CERTIFICATE))
-        .map(name -> Issued.read(stored.get(name), stored.get(name.replace(CERTIFICATE, KEY))))
+        .map(
+            name ->
+                CertifiedKeyPair.read(stored.get(name), stored.get(name.replace(CERTIFICATE, KEY))))
         .filter(Objects::nonNull)
         .filter(authority -> authority.end().isAfter(now))
-        .sorted(Comparator.comparing(Issued::made))
+        .sorted(Comparator.comparing(CertifiedKeyPair::made))
         .toList();
   }
 }

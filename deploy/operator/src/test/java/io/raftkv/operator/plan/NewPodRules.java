@@ -10,8 +10,8 @@ import java.util.Objects;
 final class NewPodRules {
   private NewPodRules() {}
 
-  static void check(World world, World.Server created, Situation situation) {
-    List<Shape> active =
+  static void check(World world, World.Server created, PlannerInput situation) {
+    List<PodFingerprint> active =
         world.servers.values().stream()
             .filter(server -> server.timeline == created.timeline)
             .filter(server -> server.phase == Node.Phase.ACTIVE)

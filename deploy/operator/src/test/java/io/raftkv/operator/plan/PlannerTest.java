@@ -25,7 +25,7 @@ final class PlannerTest {
   }
 
   private static void assertRests(Step step) {
-    assertInstanceOf(Step.Rest.class, step.action(), step.message());
+    assertInstanceOf(Step.Idle.class, step.action(), step.message());
   }
 
   private static void assertActions(World world, String expected) {
@@ -84,7 +84,7 @@ final class PlannerTest {
         Planner.next(with(world, "{version: v2, minReadySeconds: 3600}")).message());
   }
 
-  private static Situation with(World world, String fields) {
+  private static PlannerInput with(World world, String fields) {
     world.spec = Specs.cluster(fields);
     return world.situation();
   }
@@ -212,7 +212,7 @@ final class PlannerTest {
     world.edit("{version: bad, replaceAfter: 1m}");
     assertActions(world, "");
     // A ledger that was made anew from the claims has no proven spec.
-    world.ledger = new Ledger(world.ledger.serving(), null, List.of(), null, null, "");
+    world.ledger = new OperatorState(world.ledger.serving(), null, List.of(), null, null, "");
     world.edit("{version: bad, replaceAfter: 1m}");
     assertActions(world, "");
   }
@@ -221,7 +221,7 @@ final class PlannerTest {
   void replacesARemovedMemberWhateverSpecItRuns() {
     World world = formed(3);
     world.serving().members.remove("t1-2");
-    world.server("t1-2").shape = new Shape("v2", "http");
+    world.server("t1-2").shape = new PodFingerprint("v2", "http");
     assertRests(world.edit("version: v2"));
     assertEquals(List.of("discard t1-2"), losses(world));
   }
@@ -231,7 +231,7 @@ final class PlannerTest {
     World world = formed(3);
     world.server("t1-1").hindrance = Problem.Kind.UNSCHEDULABLE;
     world.server("t1-1").running = false;
-    world.server("t1-1").wish = Node.Wish.REPLACE;
+    world.server("t1-1").wish = Node.RequestedAction.REPLACE;
     world.edit("version: v2");
     assertEquals(List.of("remove t1-1", "discard t1-1"), losses(world));
   }
@@ -259,7 +259,7 @@ final class PlannerTest {
         "keeping t1-1 for now, because the master key cannot be used", world.step().message());
     assertInstanceOf(Step.Wait.class, world.run().action());
     assertActions(world, "");
-    node.wish = Node.Wish.REPLACE;
+    node.wish = Node.RequestedAction.REPLACE;
     world.step();
     world.step();
     node.hindrance = null;
@@ -270,7 +270,7 @@ final class PlannerTest {
   @Test
   void aRequestedReplacementWaitsForTheMasterKey() {
     World world = formed(3);
-    world.server("t1-1").wish = Node.Wish.REPLACE;
+    world.server("t1-1").wish = Node.RequestedAction.REPLACE;
     world.spec = Specs.cluster("minReadySeconds: 0");
     assertEquals("Replacing", world.step().reason());
     world.keyUnusable = true;
@@ -303,7 +303,7 @@ final class PlannerTest {
   @Test
   void neverReplacesTheOnlyNode() {
     World world = formed(1);
-    world.server("t1-0").wish = Node.Wish.REPLACE;
+    world.server("t1-0").wish = Node.RequestedAction.REPLACE;
     assertTrue(world.run().message().contains("the only copy"));
     assertActions(world, "");
   }
@@ -336,11 +336,11 @@ final class PlannerTest {
       world.step();
       world.tick();
     }
-    Situation ready = world.situation();
+    PlannerInput ready = world.situation();
     NodeSet refusing = new NodeSet(ready.nodes(1).nodes(), null, List.of(), List.of(), true, false);
     Step step =
         Planner.next(
-            new Situation(
+            new PlannerInput(
                 ready.spec(),
                 ready.shape(),
                 null,
@@ -349,7 +349,8 @@ final class PlannerTest {
                 null,
                 ready.now()));
     world.ledger = assertInstanceOf(Step.Save.class, step.action()).ledger();
-    assertEquals(Ledger.Stage.RESETTING_ADMIN, Objects.requireNonNull(world.ledger.next()).stage());
+    assertEquals(
+        OperatorState.Stage.RESETTING_ADMIN, Objects.requireNonNull(world.ledger.next()).stage());
     assertEquals(new Step.DeletePods(List.of("t1-0"), false), world.step().action());
   }
 
@@ -374,6 +375,7 @@ final class PlannerTest {
   void theLedgerSurvivesAsJson() {
     World world = formed(3);
     world.edit("{restore: {from: /a}, config: {cache.enabled: false}, tolerations: [{key: a}]}");
-    assertEquals(world.ledger, Specs.YAML.unmarshal(Specs.YAML.asJson(world.ledger), Ledger.class));
+    assertEquals(
+        world.ledger, Specs.YAML.unmarshal(Specs.YAML.asJson(world.ledger), OperatorState.class));
   }
 }

@@ -51,7 +51,7 @@ final class SimulationTest {
   }
 
   private static void simulate(World world, Random random) {
-    assertInstanceOf(Step.Rest.class, world.run().action());
+    assertInstanceOf(Step.Idle.class, world.run().action());
     boolean shards = random.nextBoolean();
     for (int i = 0; shards && i < 3; i++) {
       world.serving().shards.add(new TreeSet<>(world.serving().members));
@@ -81,10 +81,10 @@ final class SimulationTest {
       // Only the version on trial has seen this damage, so the user must decide.
       world.servers.values().stream()
           .filter(server -> server.damaged)
-          .forEach(server -> server.wish = Node.Wish.REPLACE);
+          .forEach(server -> server.wish = Node.RequestedAction.REPLACE);
       last = world.run();
     }
-    assertInstanceOf(Step.Rest.class, last.action(), last.message());
+    assertInstanceOf(Step.Idle.class, last.action(), last.message());
     List<String> expected =
         IntStream.range(0, world.spec.replicas())
             .mapToObj(i -> World.name(world.servingNumber(), i))
@@ -97,21 +97,25 @@ final class SimulationTest {
             .map(server -> server.name)
             .toList());
     expected.forEach(
-        name -> assertEquals(new Shape("v4", Shape.mode(world.spec)), world.server(name).shape));
+        name ->
+            assertEquals(
+                new PodFingerprint("v4", PodFingerprint.mode(world.spec)),
+                world.server(name).shape));
   }
 
   private static void stepAndCheck(World world) {
-    Ledger.Departure before = world.ledger.departure();
+    OperatorState.Decommission before = world.ledger.departure();
     world.step();
-    Ledger.Departure begun = world.ledger.departure();
-    if (before == null && begun != null && begun.cause() == Ledger.Cause.LOST) {
+    OperatorState.Decommission begun = world.ledger.departure();
+    if (before == null && begun != null && begun.cause() == OperatorState.Cause.LOST) {
       World.Server node = world.server(world.servingNumber(), begun.ordinal());
       boolean sound =
           node.claim == Node.Claim.BOUND
               && world.serving().members.contains(node.name)
               && !node.damaged
               && !node.machineLost;
-      assertFalse(sound && node.wish != Node.Wish.REPLACE, "nobody has given up these data");
+      assertFalse(
+          sound && node.wish != Node.RequestedAction.REPLACE, "nobody has given up these data");
     }
   }
 
@@ -162,7 +166,7 @@ final class SimulationTest {
     switch (fault) {
       case 0 -> victim.since = world.now;
       case 1 -> victim.phase = Node.Phase.STOPPING;
-      case 2 -> victim.wish = Node.Wish.RESTART;
+      case 2 -> victim.wish = Node.RequestedAction.RESTART;
       case 3 -> victim.damaged = true;
       case 4 -> victim.machineLost = true;
       case 5 -> {
@@ -170,10 +174,13 @@ final class SimulationTest {
         victim.claim = Node.Claim.DELETING;
       }
       case 7 -> victim.hindrance = HINDRANCES.get(random.nextInt(HINDRANCES.size()));
-      default -> victim.wish = world.spec.replicas() > 1 ? Node.Wish.REPLACE : Node.Wish.NONE;
+      default ->
+          victim.wish =
+              world.spec.replicas() > 1 ? Node.RequestedAction.REPLACE : Node.RequestedAction.NONE;
     }
-    if (victim.wish == Node.Wish.REPLACE && victim.name.endsWith("-0")) {
-      victim.wish = Node.Wish.NONE; // a cluster that shrinks to this node could not replace it
+    if (victim.wish == Node.RequestedAction.REPLACE && victim.name.endsWith("-0")) {
+      victim.wish =
+          Node.RequestedAction.NONE; // a cluster that shrinks to this node could not replace it
     }
   }
 }

@@ -19,7 +19,7 @@ final class TlsSwitchTest {
 
   private static World formed(String fields) {
     World world = new World(1, fields);
-    assertInstanceOf(Step.Rest.class, world.run().action());
+    assertInstanceOf(Step.Idle.class, world.run().action());
     return world;
   }
 
@@ -55,7 +55,7 @@ final class TlsSwitchTest {
       expected.addAll(Collections.nCopies(3, mode));
     }
     assertEquals(expected, started(world, to, 99));
-    assertInstanceOf(Step.Rest.class, world.step().action());
+    assertInstanceOf(Step.Idle.class, world.step().action());
   }
 
   @Test
@@ -80,10 +80,10 @@ final class TlsSwitchTest {
   void nodesThatHaveSwitchedAtOnceAreLeftAlone() {
     World world = formed(OFF);
     for (World.Server server : world.servers.values()) {
-      server.shape = new Shape(world.spec.version(), "https");
+      server.shape = new PodFingerprint(world.spec.version(), "https");
     }
     assertEquals(List.of(), started(world, ON, 99));
-    assertInstanceOf(Step.Rest.class, world.step().action());
+    assertInstanceOf(Step.Idle.class, world.step().action());
   }
 
   /** A resource is deleted, and created again with TLS and access control. */

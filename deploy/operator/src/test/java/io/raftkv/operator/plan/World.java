@@ -34,7 +34,7 @@ final class World {
   final Map<Integer, Raft> rafts = new TreeMap<>();
   final List<Step> taken = new ArrayList<>();
   ClusterSpec spec;
-  Ledger ledger = Ledger.EMPTY;
+  OperatorState ledger = OperatorState.EMPTY;
   @Nullable Problem obstacle;
   boolean keyUnusable;
   Instant now = Instant.EPOCH;
@@ -46,9 +46,9 @@ final class World {
     final int timeline;
     final String name;
     Node.Claim claim = Node.Claim.MISSING;
-    @Nullable Shape shape;
+    @Nullable PodFingerprint shape;
     Node.Phase phase = Node.Phase.ACTIVE;
-    Node.Wish wish = Node.Wish.NONE;
+    Node.RequestedAction wish = Node.RequestedAction.NONE;
     boolean running;
     boolean hasData;
     boolean damaged;
@@ -103,8 +103,8 @@ final class World {
     return raft(servingNumber());
   }
 
-  private static Shape shape(ClusterSpec of) {
-    return new Shape(of.version(), Shape.mode(of));
+  private static PodFingerprint shape(ClusterSpec of) {
+    return new PodFingerprint(of.version(), PodFingerprint.mode(of));
   }
 
   boolean isQuorum(Set<String> group, Predicate<Server> counts) {
@@ -115,7 +115,7 @@ final class World {
   void tick() {
     now = now.plusSeconds(2);
     servers.values().stream().filter(_ -> random.nextInt(3) > 0).forEach(this::advance);
-    Ledger.Timeline next = ledger.next();
+    OperatorState.Timeline next = ledger.next();
     if (next != null
         && raft(next.number()).members.isEmpty()
         && IntStream.range(0, next.size()).allMatch(i -> server(next.number(), i).running)) {
@@ -177,7 +177,7 @@ final class World {
     }
   }
 
-  Situation situation() {
+  PlannerInput situation() {
     rafts.values().forEach(this::elect);
     Map<Integer, NodeSet> timelines = new HashMap<>();
     Stream.of(ledger.serving(), ledger.next())
@@ -188,16 +188,16 @@ final class World {
     ledger
         .retired()
         .forEach(retired -> timelines.put(retired.number(), observe(retired.number(), 7)));
-    Situation.Check check =
+    PlannerInput.Check check =
         checked == null
             ? null
-            : new Situation.Check(
+            : new PlannerInput.Check(
                 checked.equals(spec.restore().from()),
                 false,
                 checked.contains(BAD) ? null : checked,
                 null);
     ClusterSpec next = TlsSwitch.nextSpec(spec, ledger, timelines);
-    return new Situation(next, shape(next), obstacle, ledger, timelines, check, now);
+    return new PlannerInput(next, shape(next), obstacle, ledger, timelines, check, now);
   }
 
   private NodeSet observe(int timeline, int size) {
@@ -262,15 +262,15 @@ final class World {
 
   /** Plans one step, and carries it out. */
   Step step() {
-    Situation situation = situation();
+    PlannerInput situation = situation();
     Step step = Planner.next(situation);
     if (step.acts()) {
       taken.add(step);
     }
     switch (step.action()) {
-      case Step.Rest _, Step.Wait _ -> {}
-      case Step.Save(Ledger saved) -> ledger = saved;
-      case Step.Promote(int timeline, Ledger saved) -> {
+      case Step.Idle _, Step.Wait _ -> {}
+      case Step.Save(OperatorState saved) -> ledger = saved;
+      case Step.Promote(int timeline, OperatorState saved) -> {
         assertTrue(
             raft(timeline).members.stream().allMatch(name -> server(name).votes())
                 && raft(timeline).leader != null,
@@ -310,13 +310,13 @@ final class World {
             });
   }
 
-  private void create(Step.CreatePod pod, Situation situation) {
+  private void create(Step.CreatePod pod, PlannerInput situation) {
     Server server = server(pod.timeline(), pod.ordinal());
     assertNull(server.shape, "the pod exists");
     server.shape =
         pod.proven() ? Objects.requireNonNull(ledger.proven()).shape() : situation.shape();
     server.phase = Node.Phase.ACTIVE;
-    server.wish = Node.Wish.NONE;
+    server.wish = Node.RequestedAction.NONE;
     server.since = now;
     if (server.timeline == servingNumber()) {
       NewPodRules.check(this, server, situation);
@@ -374,7 +374,7 @@ final class World {
   /** Runs for an hour at most, or until the spec is reached. Returns the last step. */
   Step run() {
     Step step = step();
-    for (int i = 0; i < 1800 && !(step.action() instanceof Step.Rest); i++) {
+    for (int i = 0; i < 1800 && !(step.action() instanceof Step.Idle); i++) {
       tick();
       step = step();
     }

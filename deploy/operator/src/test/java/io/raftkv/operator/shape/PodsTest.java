@@ -11,8 +11,8 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.raftkv.operator.api.Specs;
-import io.raftkv.operator.plan.Ledger;
-import io.raftkv.operator.plan.Shape;
+import io.raftkv.operator.plan.OperatorState;
+import io.raftkv.operator.plan.PodFingerprint;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -24,9 +24,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class PodsTest {
-  private static final Names NAMES = new Names("db", "store");
-  private static final Ledger.Timeline RESTORED =
-      new Ledger.Timeline(2, 2, "request", "/backups/$(HOME); x.rkv", Ledger.Stage.NORMAL);
+  private static final ObjectNames NAMES = new ObjectNames("db", "store");
+  private static final OperatorState.Timeline RESTORED =
+      new OperatorState.Timeline(
+          2, 2, "request", "/backups/$(HOME); x.rkv", OperatorState.Stage.NORMAL);
 
   private static Pods pods(String fields) {
     return new Pods(NAMES, Specs.cluster(fields));
@@ -48,7 +49,7 @@ final class PodsTest {
 
   @Test
   void onlyAFounderCanCreateACluster() {
-    Pod member = pods("").member(RESTORED, 1, new Shape("a", "http"));
+    Pod member = pods("").member(RESTORED, 1, new PodFingerprint("a", "http"));
     assertEquals("store-t2-1", member.getMetadata().getName());
     assertEquals(
         "http://store-t2-0.store-peers.db.svc:8080",
@@ -175,7 +176,7 @@ final class PodsTest {
   void labelsOfUsersCannotMoveAPodToAnotherTimeline() {
     Map<String, String> labels =
         founder("podLabels: {raftkv.io/timeline: '1', team: a}").getMetadata().getLabels();
-    assertEquals("2", labels.get(Names.TIMELINE));
+    assertEquals("2", labels.get(ObjectNames.TIMELINE));
     assertEquals("a", labels.get("team"));
   }
 
@@ -222,7 +223,8 @@ final class PodsTest {
 
   @Test
   void aReleaseOfTheChartWithTheSameNameSharesNoPods() {
-    Map<String, String> chart = Map.of(Names.APPLICATION, "raftkv", Names.INSTANCE, "store");
+    Map<String, String> chart =
+        Map.of(ObjectNames.APPLICATION, "raftkv", ObjectNames.INSTANCE, "store");
     String fields = "{restore: {from: /a}, podLabels: {raftkv.io/timeline: '2'}}";
     Map<String, String> node = founder(fields).getMetadata().getLabels();
     Map<String, String> check = pods(fields).check("a").getMetadata().getLabels();
@@ -231,7 +233,7 @@ final class PodsTest {
 
     Map<String, String> earlierNode = new TreeMap<>(node);
     earlierNode.putAll(chart);
-    Surroundings surroundings = new Surroundings(NAMES, Specs.cluster(""));
+    SupportingResources surroundings = new SupportingResources(NAMES, Specs.cluster(""));
     for (Map<String, String> selector :
         List.of(
             surroundings.clientService(2).getSpec().getSelector(),
@@ -249,7 +251,7 @@ final class PodsTest {
 
   @Test
   void theServiceAndTheBudgetSelectOneTimeline() {
-    Surroundings surroundings = new Surroundings(NAMES, Specs.cluster(""));
+    SupportingResources surroundings = new SupportingResources(NAMES, Specs.cluster(""));
     Set<Map.Entry<String, String>> labels = founder("").getMetadata().getLabels().entrySet();
     assertTrue(
         labels.containsAll(surroundings.clientService(2).getSpec().getSelector().entrySet()));

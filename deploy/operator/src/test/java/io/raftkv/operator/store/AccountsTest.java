@@ -123,8 +123,8 @@ final class AccountsTest {
   @Test
   void disablesAUserWhoseRightsCannotBeReduced() {
     given("role: admin");
-    StoreFault fault =
-        assertThrows(StoreFault.class, () -> accounts.ensure(account("read", TOO_LONG)));
+    StoreException fault =
+        assertThrows(StoreException.class, () -> accounts.ensure(account("read", TOO_LONG)));
     assertTrue(String.valueOf(fault.getMessage()).contains("the user is disabled"));
     accounts.ensure(account("read", "a/"));
     assertEquals("role disable scopes enable", changes());
@@ -134,7 +134,7 @@ final class AccountsTest {
   void aUserWhoseRightsCannotGrowKeepsWorking() {
     given("role: read, scopes: [a/]");
     Account wider = new Account("ann", "password", "read", List.of("a/", TOO_LONG), List.of());
-    StoreFault fault = assertThrows(StoreFault.class, () -> accounts.ensure(wider));
+    StoreException fault = assertThrows(StoreException.class, () -> accounts.ensure(wider));
     assertFalse(String.valueOf(fault.getMessage()).contains("disabled"));
     assertEquals("", changes());
   }

@@ -117,10 +117,10 @@ final class FakeKeys {
   /** Returns the revision to read at. Refuses revisions that are not kept. */
   long readable(long asked) {
     if (asked > revision) {
-      throw FakeFault.futureRevision(revision);
+      throw FakeRefusal.futureRevision(revision);
     }
     if (asked != 0 && asked < floor) {
-      throw FakeFault.compacted(floor);
+      throw FakeRefusal.compacted(floor);
     }
     return asked == 0 ? revision : asked;
   }
@@ -163,7 +163,7 @@ final class FakeKeys {
           order.compare(range.getInterval().getStart(), key) <= 0
               && (range.getInterval().getEnd().isEmpty()
                   || order.compare(key, range.getInterval().getEnd()) < 0);
-      case KEYS_NOT_SET -> throw FakeFault.invalidRange();
+      case KEYS_NOT_SET -> throw FakeRefusal.invalidRange();
     };
   }
 
@@ -249,7 +249,7 @@ final class FakeKeys {
   WatchResponse.Changes changes(long of) {
     WatchResponse changes = history.get(of);
     if (changes == null) {
-      throw FakeFault.watchCompacted(of, floor + 1);
+      throw FakeRefusal.watchCompacted(of, floor + 1);
     }
     return changes.getChanges();
   }

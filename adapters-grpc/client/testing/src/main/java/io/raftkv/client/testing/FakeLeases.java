@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The leases of the fake store. They refuse a request with {@link FakeFault}. Not thread-safe. */
+/**
+ * The leases of the fake store. They refuse a request with {@link FakeRefusal}. Not thread-safe.
+ */
 final class FakeLeases {
   private static final long TTL_LEAST = 1_000;
   private static final long TTL_MOST = 365L * 24 * 3_600_000;
@@ -40,10 +42,10 @@ final class FakeLeases {
   /** Returns the lease that a write names. Refuses a lease that does not exist. */
   long check(long id) {
     if (id < 0) {
-      throw FakeFault.invalid("invalid_lease", "the id of a lease is positive, or 0 for none");
+      throw FakeRefusal.invalid("invalid_lease", "the id of a lease is positive, or 0 for none");
     }
     if (id != 0 && !leases.containsKey(id)) {
-      throw FakeFault.leaseNotFound();
+      throw FakeRefusal.leaseNotFound();
     }
     return id;
   }
@@ -64,7 +66,7 @@ final class FakeLeases {
   private LeaseStatus status(long id) {
     Granted lease = leases.get(id);
     if (lease == null) {
-      throw FakeFault.leaseNotFound();
+      throw FakeRefusal.leaseNotFound();
     }
     return LeaseStatus.newBuilder()
         .setId(id)
@@ -75,11 +77,11 @@ final class FakeLeases {
 
   GrantLeaseResponse grant(GrantLeaseRequest request) {
     if (request.getTtlMillis() <= 0) {
-      throw FakeFault.invalid("invalid_ttl", "a lease needs a positive ttl_millis");
+      throw FakeRefusal.invalid("invalid_ttl", "a lease needs a positive ttl_millis");
     }
     long id = request.getId() == 0 ? ++lastId : request.getId();
     if (leases.containsKey(id)) {
-      throw FakeFault.leaseExists();
+      throw FakeRefusal.leaseExists();
     }
     long ttl = Math.min(TTL_MOST, Math.max(TTL_LEAST, request.getTtlMillis()));
     leases.put(id, new Granted(ttl, keys.nowMillis() + ttl));
@@ -111,7 +113,7 @@ final class FakeLeases {
 
   RevokeLeaseResponse revoke(RevokeLeaseRequest request) {
     if (leases.remove(request.getId()) == null) {
-      throw FakeFault.leaseNotFound();
+      throw FakeRefusal.leaseNotFound();
     }
     List<ByteString> attached = keys.keysOf(request.getId());
     attached.forEach(key -> keys.remove(key, EventType.EVENT_TYPE_DELETE));

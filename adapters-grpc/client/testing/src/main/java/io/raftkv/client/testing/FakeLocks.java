@@ -20,7 +20,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The locks of the fake store. They refuse a request with {@link FakeFault}. Not thread-safe. */
+/** The locks of the fake store. They refuse a request with {@link FakeRefusal}. Not thread-safe. */
 final class FakeLocks {
   private final FakeKeys keys;
   private final FakeLeases leases;
@@ -82,15 +82,15 @@ final class FakeLocks {
   }
 
   /** Ends a wait that was too long. */
-  FakeFault givenUp(LockRequest request) {
+  FakeRefusal givenUp(LockRequest request) {
     if (!request.getKeepPlace()) {
       remove(request.getName(), request.getLease());
     }
-    return FakeFault.conflict("lock_taken", "another contender holds the lock");
+    return FakeRefusal.conflict("lock_taken", "another contender holds the lock");
   }
 
-  private static FakeFault lost() {
-    return FakeFault.conflict("lock_lost", "this lease does not hold the lock, or wait for it");
+  private static FakeRefusal lost() {
+    return FakeRefusal.conflict("lock_lost", "this lease does not hold the lock, or wait for it");
   }
 
   private boolean remove(ByteString name, long lease) {

@@ -50,7 +50,7 @@ final class FakeOrderedTxn {
   private void judge(OrderedTxn one) {
     for (List<?> list : List.of(one.getCompareList(), one.getThenList(), one.getOtherwiseList())) {
       if (list.size() > LIST_MAX) {
-        throw FakeFault.invalid(
+        throw FakeRefusal.invalid(
             "too_many_operations", "a list has at most " + LIST_MAX + " operations");
       }
     }
@@ -103,7 +103,7 @@ final class FakeOrderedTxn {
         case RANGE -> FakeStore.limit(operation.getRange().getLimit());
         case TXN -> checkAll(operation.getTxn());
         case OPERATION_NOT_SET ->
-            throw FakeFault.invalid(
+            throw FakeRefusal.invalid(
                 "invalid_request", "an operation is a put, a delete, a range or a txn");
       }
     }
@@ -120,12 +120,12 @@ final class FakeOrderedTxn {
       throw duplicateKey();
     }
     if ((put.getKeepValue() || put.getKeepLifetime()) && keys.get(put.getKey()) == null) {
-      throw FakeFault.keyNotFound();
+      throw FakeRefusal.keyNotFound();
     }
   }
 
-  private static FakeFault duplicateKey() {
-    return FakeFault.invalid(
+  private static FakeRefusal duplicateKey() {
+    return FakeRefusal.invalid(
         "duplicate_key", "a transaction writes a key once, and does not delete it too");
   }
 

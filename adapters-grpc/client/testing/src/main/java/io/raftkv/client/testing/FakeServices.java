@@ -83,7 +83,7 @@ final class FakeServices extends KVGrpc.KVImplBase {
             begin.run();
             waits.add(new FakeWait<>(stream, millis, answer, late));
             informWatches();
-          } catch (FakeFault fault) {
+          } catch (FakeRefusal fault) {
             client.onError(fault.exception());
           }
         });
@@ -130,7 +130,7 @@ final class FakeServices extends KVGrpc.KVImplBase {
   void cutWatches() {
     guarded(
         () -> {
-          List.copyOf(watches).forEach(watch -> watch.end(FakeFault.lost()));
+          List.copyOf(watches).forEach(watch -> watch.end(FakeRefusal.lost()));
           watches.clear();
         });
   }
@@ -157,7 +157,7 @@ final class FakeServices extends KVGrpc.KVImplBase {
     calls++;
     if (callsToRefuse > 0) {
       callsToRefuse--;
-      throw FakeFault.unavailable();
+      throw FakeRefusal.unavailable();
     }
   }
 
@@ -183,7 +183,7 @@ final class FakeServices extends KVGrpc.KVImplBase {
             R response = step.get();
             client.onNext(response);
             client.onCompleted();
-          } catch (FakeFault fault) {
+          } catch (FakeRefusal fault) {
             client.onError(fault.exception());
           }
         });
@@ -202,7 +202,7 @@ final class FakeServices extends KVGrpc.KVImplBase {
               try {
                 admit();
                 client.onNext(store.leases.keepAlive(request));
-              } catch (FakeFault fault) {
+              } catch (FakeRefusal fault) {
                 ended = true;
                 client.onError(fault.exception());
               }
@@ -236,13 +236,13 @@ final class FakeServices extends KVGrpc.KVImplBase {
                   observer.onNext(response);
                   observer.onCompleted();
                 };
-          } catch (FakeFault fault) {
+          } catch (FakeRefusal fault) {
             answer = observer -> observer.onError(fault.exception());
           }
           informWatches();
           if (answersToLose > 0) {
             answersToLose--;
-            client.onError(FakeFault.lost());
+            client.onError(FakeRefusal.lost());
           } else if (answersToWithhold > 0) {
             answersToWithhold--;
           } else {
@@ -314,11 +314,11 @@ final class FakeServices extends KVGrpc.KVImplBase {
           try {
             admit();
             if (refusesWatches) {
-              throw FakeFault.unavailable();
+              throw FakeRefusal.unavailable();
             }
             watch.open();
             watches.add(watch);
-          } catch (FakeFault fault) {
+          } catch (FakeRefusal fault) {
             watch.end(fault.exception());
           }
         });

@@ -30,7 +30,8 @@ import io.raftkv.protocol.v1.TxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of the fake store. They refuse a request with {@link FakeFault}. Not thread-safe.
+ * The operations of the fake store. They refuse a request with {@link FakeRefusal}. Not
+ * thread-safe.
  */
 final class FakeStore {
   private static final int LIMIT_DEFAULT = 100;
@@ -39,18 +40,18 @@ final class FakeStore {
 
   final FakeKeys keys = new FakeKeys();
   final FakeLeases leases = new FakeLeases(keys);
-  private final FakeLedger ledger = new FakeLedger();
+  private final FakeClientTable ledger = new FakeClientTable();
 
   static ByteString key(ByteString key) {
     if (key.isEmpty()) {
-      throw FakeFault.invalid("invalid_key", "a key has at least one byte");
+      throw FakeRefusal.invalid("invalid_key", "a key has at least one byte");
     }
     return key;
   }
 
   long deadline(long ttlMillis) {
     if (ttlMillis < 0) {
-      throw FakeFault.invalid("invalid_ttl", "a time to live is positive, or 0 for none");
+      throw FakeRefusal.invalid("invalid_ttl", "a time to live is positive, or 0 for none");
     }
     return ttlMillis == 0 ? 0 : keys.nowMillis() + ttlMillis;
   }
@@ -82,7 +83,7 @@ final class FakeStore {
 
   static int limit(int requested) {
     if (requested < 0 || requested > LIMIT_MAX) {
-      throw FakeFault.invalid("invalid_limit", "limit is at most " + LIMIT_MAX);
+      throw FakeRefusal.invalid("invalid_limit", "limit is at most " + LIMIT_MAX);
     }
     return requested == 0 ? LIMIT_DEFAULT : requested;
   }
@@ -148,10 +149,10 @@ final class FakeStore {
           case PREFIX -> !range.getPrefix().isEmpty();
           case INTERVAL -> !range.getInterval().equals(KeyRange.Interval.getDefaultInstance());
           case KEY -> !key(range.getKey()).isEmpty();
-          case KEYS_NOT_SET -> throw FakeFault.invalidRange();
+          case KEYS_NOT_SET -> throw FakeRefusal.invalidRange();
         };
     if (!bounded && !all) {
-      throw FakeFault.everyKey();
+      throw FakeRefusal.everyKey();
     }
   }
 
@@ -164,10 +165,10 @@ final class FakeStore {
 
   CompactResponse compact(CompactRequest request) {
     if (request.getRevision() > keys.revision()) {
-      throw FakeFault.futureRevision(keys.revision());
+      throw FakeRefusal.futureRevision(keys.revision());
     }
     if (request.getRevision() <= keys.floor()) {
-      throw FakeFault.compacted(keys.floor());
+      throw FakeRefusal.compacted(keys.floor());
     }
     keys.compact(request.getRevision());
     return CompactResponse.getDefaultInstance();
@@ -182,7 +183,7 @@ final class FakeStore {
           case CONDITION_NOT_SET -> true;
         };
     if (!holds) {
-      throw FakeFault.preconditionFailed(
+      throw FakeRefusal.preconditionFailed(
           now == null ? 0 : now.version(), now == null ? 0 : now.modified());
     }
   }
@@ -196,7 +197,7 @@ final class FakeStore {
         () -> {
           Stored now = keys.get(key);
           if (now == null) {
-            throw FakeFault.keyNotFound();
+            throw FakeRefusal.keyNotFound();
           }
           keys.setDeadline(key, now, deadline);
           keys.commit();
@@ -207,7 +208,7 @@ final class FakeStore {
   TxnResponse txn(TxnRequest request) {
     int parts = request.getCompareCount() + request.getThenCount() + request.getOtherwiseCount();
     if (parts > TXN_PARTS_MAX) {
-      throw FakeFault.invalid(
+      throw FakeRefusal.invalid(
           "too_many_operations",
           "a transaction has at most "
               + TXN_PARTS_MAX
@@ -226,7 +227,7 @@ final class FakeStore {
           case DELETE -> operation.getDelete().getKey();
           case GET -> operation.getGet().getKey();
           case OPERATION_NOT_SET ->
-              throw FakeFault.invalid(
+              throw FakeRefusal.invalid(
                   "invalid_request", "an operation is a put, a delete or a get");
         });
   }
@@ -289,7 +290,7 @@ final class FakeStore {
           }
           case LEASE -> Long.compare(now == null ? 0 : now.lease(), comparison.getLease());
           case TARGET_NOT_SET ->
-              throw FakeFault.invalid(
+              throw FakeRefusal.invalid(
                   "invalid_request",
                   "a comparison names a version, a create_revision, a mod_revision, a value or a"
                       + " lease");
@@ -303,7 +304,7 @@ final class FakeStore {
       case RELATION_LESS -> order < 0;
       case RELATION_GREATER -> order > 0;
       case UNRECOGNIZED ->
-          throw FakeFault.invalid("invalid_request", "this server knows no such relation");
+          throw FakeRefusal.invalid("invalid_request", "this server knows no such relation");
     };
   }
 }

@@ -44,7 +44,7 @@ final class FakeWait<R> {
       }
       client.onNext(response);
       client.onCompleted();
-    } catch (FakeFault fault) {
+    } catch (FakeRefusal fault) {
       client.onError(fault.exception());
     }
     return true;

@@ -39,16 +39,16 @@ final class FakeWatch {
   /**
    * Opens the watch.
    *
-   * @throws FakeFault if the request is invalid, or the history that it needs is gone
+   * @throws FakeRefusal if the request is invalid, or the history that it needs is gone
    */
   void open() {
     if (request.getStartRevision() > 0 && request.getInitial()) {
-      throw FakeFault.invalid("invalid_request", "leave out start_revision");
+      throw FakeRefusal.invalid("invalid_request", "leave out start_revision");
     }
     FakeKeys.contains(request.getRange(), ByteString.EMPTY); // refuses a missing range
     next = request.getStartRevision() == 0 ? keys.revision() + 1 : request.getStartRevision();
     if (next <= keys.floor()) {
-      throw FakeFault.watchCompacted(next, keys.floor() + 1);
+      throw FakeRefusal.watchCompacted(next, keys.floor() + 1);
     }
     send(WatchResponse.newBuilder().setOpened(opened()).build());
     if (request.getInitial()) {
@@ -90,14 +90,14 @@ final class FakeWatch {
           send(WatchResponse.newBuilder().setChanges(shown).build());
         }
       }
-    } catch (FakeFault fault) {
+    } catch (FakeRefusal fault) {
       end(fault.exception());
     }
   }
 
   private void sendInitial() {
     if (initialRevision < keys.floor()) {
-      throw FakeFault.watchCompacted(0, keys.floor() + 1);
+      throw FakeRefusal.watchCompacted(0, keys.floor() + 1);
     }
     int count = Math.min(INITIAL_PER_RESPONSE, initial.size());
     WatchResponse.Initial.Builder part =

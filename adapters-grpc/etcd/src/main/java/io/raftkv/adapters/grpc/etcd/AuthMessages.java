@@ -19,18 +19,18 @@ final class AuthMessages {
           case READ -> Permission.Type.READ;
           case WRITE -> Permission.Type.WRITE;
           case READWRITE -> Permission.Type.READ_WRITE;
-          case UNRECOGNIZED -> throw new EtcdFault(AuthFaults.INVALID_MANAGEMENT);
+          case UNRECOGNIZED -> throw new EtcdException(EtcdAuthErrors.INVALID_MANAGEMENT);
         };
     KeyRange range = range(message.getKey(), message.getRangeEnd());
     if (range == null) {
-      throw new EtcdFault(AuthFaults.INVALID_MANAGEMENT);
+      throw new EtcdException(EtcdAuthErrors.INVALID_MANAGEMENT);
     }
     return new Permission(type, range);
   }
 
   /** Returns the range of a permission, or null if no permission can have it. */
   static @Nullable KeyRange range(ByteString key, ByteString end) {
-    KeyRange range = key.isEmpty() ? null : Messages.range(key, end);
+    KeyRange range = key.isEmpty() ? null : EtcdMessages.range(key, end);
     return range == null || range.isEmpty() ? null : range;
   }
 
@@ -46,9 +46,9 @@ final class AuthMessages {
                   case WRITE -> io.raftkv.protocol.etcd.Permission.Type.WRITE;
                   case READ_WRITE -> io.raftkv.protocol.etcd.Permission.Type.READWRITE;
                 })
-            .setKey(from == null ? TO_THE_END : Messages.bytes(from));
+            .setKey(from == null ? TO_THE_END : EtcdMessages.bytes(from));
     if (range.soleKey() == null) {
-      message.setRangeEnd(to == null ? TO_THE_END : Messages.bytes(to));
+      message.setRangeEnd(to == null ? TO_THE_END : EtcdMessages.bytes(to));
     }
     return message.build();
   }

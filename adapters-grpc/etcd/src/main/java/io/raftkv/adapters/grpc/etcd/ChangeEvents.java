@@ -43,13 +43,13 @@ final class ChangeEvents {
           .setType(Event.EventType.DELETE)
           .setKv(
               KeyValue.newBuilder()
-                  .setKey(Messages.bytes(change.key()))
-                  .setModRevision(Heads.shown(revision)));
+                  .setKey(EtcdMessages.bytes(change.key()))
+                  .setModRevision(ResponseHeaders.shown(revision)));
     } else {
-      event.setKv(Messages.keyValue(change.key(), change.now(), true));
+      event.setKv(EtcdMessages.keyValue(change.key(), change.now(), true));
     }
     if (previous && change.before() != null) {
-      event.setPrevKv(Messages.keyValue(change.key(), change.before(), true));
+      event.setPrevKv(EtcdMessages.keyValue(change.key(), change.before(), true));
     }
     return event.build();
   }

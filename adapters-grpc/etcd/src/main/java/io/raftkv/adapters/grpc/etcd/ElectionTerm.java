@@ -26,10 +26,10 @@ record ElectionTerm(ByteString name, long lease, long token) {
     if (leader.getKey().isEmpty() && leader.getRev() == 0) {
       return new ElectionTerm(leader.getName(), leader.getLease(), Locks.ANY_TOKEN);
     }
-    if (leader.getRev() <= Heads.shown(0)) {
+    if (leader.getRev() <= ResponseHeaders.shown(0)) {
       return null;
     }
-    long token = Heads.ours(leader.getRev());
+    long token = ResponseHeaders.ours(leader.getRev());
     if (leader.getKey().isEmpty()) {
       return new ElectionTerm(leader.getName(), leader.getLease(), token);
     }

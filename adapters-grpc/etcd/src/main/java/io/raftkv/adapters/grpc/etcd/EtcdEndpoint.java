@@ -9,15 +9,15 @@ import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNeg
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.raftkv.adapters.grpc.CallMemory;
-import io.raftkv.adapters.grpc.CallMeter;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcObserver;
 import io.raftkv.adapters.grpc.GrpcTls;
-import io.raftkv.adapters.grpc.ReadableRequests;
-import io.raftkv.adapters.grpc.RenewedSslContext;
+import io.raftkv.adapters.grpc.GrpcTlsDetection;
+import io.raftkv.adapters.grpc.MalformedRequestGuard;
+import io.raftkv.adapters.grpc.MetricsInterceptor;
+import io.raftkv.adapters.grpc.ReloadingSslContext;
 import io.raftkv.adapters.grpc.RequestMemory;
 import io.raftkv.adapters.grpc.ServerSockets;
-import io.raftkv.adapters.grpc.TlsDetection;
 import io.raftkv.application.edge.ConnectionLimit;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.problem.Problem;
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EtcdEndpoint {
   /** The name under which nodes tell each other the address of this API. */
-  public static final String API = ClusterService.API;
+  public static final String API = EtcdClusterService.API;
 
   /** The size that a request may have beyond the largest accepted one, to be refused politely. */
   private static final int EXCESS_BYTES = 1 << 19;
@@ -55,9 +55,9 @@ public final class EtcdEndpoint {
 
   private final Server server;
   private final ServerSockets sockets;
-  private final WatchService watches;
+  private final EtcdWatchService watches;
 
-  private EtcdEndpoint(Server server, ServerSockets sockets, WatchService watches) {
+  private EtcdEndpoint(Server server, ServerSockets sockets, EtcdWatchService watches) {
     this.server = server;
     this.sockets = sockets;
     this.watches = watches;
@@ -72,8 +72,8 @@ public final class EtcdEndpoint {
   public static EtcdEndpoint start(
       EtcdOptions options, UseCases useCases, GrpcObserver observer, Executor scans)
       throws IOException {
-    Heads heads = new Heads(useCases.cluster(), useCases.node());
-    WatchService watches = new WatchService(heads, useCases.cluster(), System::nanoTime);
+    ResponseHeaders heads = new ResponseHeaders(useCases.cluster(), useCases.node());
+    EtcdWatchService watches = new EtcdWatchService(heads, useCases.cluster(), System::nanoTime);
     RangeReads reads =
         new RangeReads(
             heads,
@@ -84,7 +84,10 @@ public final class EtcdEndpoint {
     ServerSockets sockets = new ServerSockets("raftkv-etcd", options.maxConnections());
     RequestMemory requests =
         new RequestMemory(
-            useCases.requests(), RequestMemory.READ_TIMEOUT, Rules::isLasting, EtcdEndpoint::error);
+            useCases.requests(),
+            RequestMemory.READ_TIMEOUT,
+            EtcdMethodRules::isLasting,
+            EtcdEndpoint::error);
     List<ServerServiceDefinition> services =
         services(
             useCases,
@@ -92,19 +95,19 @@ public final class EtcdEndpoint {
             sockets,
             requests,
             List.of(
-                new KvService(heads, reads),
+                new EtcdKvService(heads, reads),
                 watches,
-                new LeaseService(heads),
-                new ClusterService(heads, useCases.cluster()),
-                new MaintenanceService(heads, useCases, new WholeStore(heads, scans)),
-                new LockService(heads),
-                new ElectionService(heads, reads),
-                new AuthService(heads, useCases)));
+                new EtcdLeaseService(heads),
+                new EtcdClusterService(heads, useCases.cluster()),
+                new EtcdMaintenanceService(heads, useCases, new FullScan(heads, scans)),
+                new EtcdLockService(heads),
+                new EtcdElectionService(heads, reads),
+                new EtcdAuthService(heads, useCases)));
     JsonServer json = new JsonServer(services, useCases, options.hasMetrics());
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(GrpcEndpoint.address(options.grpc()))
             .directExecutor() // no call blocks
-            .maxInboundMessageSize(KvService.REQUEST_BYTES_MAX + EXCESS_BYTES)
+            .maxInboundMessageSize(EtcdKvService.REQUEST_BYTES_MAX + EXCESS_BYTES)
             .maxInboundMetadataSize(METADATA_BYTES_MAX)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
             // The switch has a timeout of its own: gRPC's would end connections without HTTP/2.
@@ -138,8 +141,8 @@ public final class EtcdEndpoint {
     }
     // Clients of gRPC know only h2. All others are served by HTTP/1.1.
     ProtocolSwitch secured =
-        new ProtocolSwitch(new RenewedSslContext(tls, "http/1.1", "h2"), http1);
-    return tls.allowsPlain() ? new TlsDetection(secured, plain) : secured;
+        new ProtocolSwitch(new ReloadingSslContext(tls, "http/1.1", "h2"), http1);
+    return tls.allowsPlain() ? new GrpcTlsDetection(secured, plain) : secured;
   }
 
   private static List<ServerServiceDefinition> services(
@@ -149,19 +152,21 @@ public final class EtcdEndpoint {
       RequestMemory requests,
       List<BindableService> all) {
     CallMemory memory = new CallMemory(useCases.answers(), sockets, EtcdEndpoint::error);
-    CallMeter meter = new CallMeter(observer, useCases.slow(), Rules::isLasting);
-    Gate gate = new Gate(useCases.entrance(), useCases.cluster(), useCases.node());
+    MetricsInterceptor meter =
+        new MetricsInterceptor(observer, useCases.slow(), EtcdMethodRules::isLasting);
+    EtcdAuthInterceptor gate =
+        new EtcdAuthInterceptor(useCases.entrance(), useCases.cluster(), useCases.node());
     List<ServerServiceDefinition> services = new ArrayList<>();
     for (BindableService service : all) { // the last interceptor is called first
       services.add(
           ServerInterceptors.intercept(
-              ReadableRequests.of(service), memory, requests, gate, meter));
+              MalformedRequestGuard.of(service), memory, requests, gate, meter));
     }
     return services;
   }
 
   private static StatusRuntimeException error(Problem why) {
-    return Faults.of(why).asRuntimeException();
+    return EtcdErrors.of(why).asRuntimeException();
   }
 
   /** Returns the limit of connections, which also counts the open ones. */

@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 public record EtcdOptions(
     String host, int port, int maxConnections, @Nullable GrpcTls tls, boolean hasMetrics) {
   /** The longest request, in bytes. */
-  public static final int REQUEST_BYTES_MAX = KvService.REQUEST_BYTES_MAX;
+  public static final int REQUEST_BYTES_MAX = EtcdKvService.REQUEST_BYTES_MAX;
 
   GrpcOptions grpc() {
     return new GrpcOptions(
-        host, port, KvService.REQUEST_BYTES_MAX, Key.MAX_BYTES, maxConnections, tls);
+        host, port, EtcdKvService.REQUEST_BYTES_MAX, Key.MAX_BYTES, maxConnections, tls);
   }
 }

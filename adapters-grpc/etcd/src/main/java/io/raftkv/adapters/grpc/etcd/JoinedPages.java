@@ -1,8 +1,8 @@
 package io.raftkv.adapters.grpc.etcd;
 
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply.Page;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.VersionedValue;
@@ -38,7 +38,7 @@ record JoinedPages(
       PageQuery query, Page page, long revision, List<KeyEntry> all) {
     page.entries().forEach(entry -> all.add(keepsValues ? entry : withoutValue(entry)));
     long valueBytes = all.stream().mapToLong(entry -> entry.versioned().value().size()).sum();
-    long otherBytes = AnswerBudget.bytesOf(all, false);
+    long otherBytes = ResponseBudget.bytesOf(all, false);
     if (!page.hasMore()
         || all.size() >= query.limit()
         || valueBytes >= query.valueBytes()

@@ -8,7 +8,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
-import io.raftkv.adapters.grpc.Failures;
+import io.raftkv.adapters.grpc.InternalErrors;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -90,7 +90,7 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
     try {
       event.accept(listener);
     } catch (RuntimeException fault) {
-      close(Failures.statusOf(fault), new Metadata());
+      close(InternalErrors.statusOf(fault), new Metadata());
     }
   }
 
@@ -142,7 +142,7 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
   public void sendMessage(R message) {
     if (method.getType().serverSendsOneMessage()) {
       JsonBody body = response.newBody();
-      Json.print((Message) message, body);
+      EtcdJson.print((Message) message, body);
       loop.execute(
           () -> {
             if (ended) {
@@ -153,7 +153,7 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
           });
       return;
     }
-    String json = Json.print((Message) message);
+    String json = EtcdJson.print((Message) message);
     queuedChars.addAndGet(json.length());
     loop.execute(
         () -> {

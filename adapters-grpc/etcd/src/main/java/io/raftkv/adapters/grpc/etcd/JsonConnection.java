@@ -112,18 +112,22 @@ final class JsonConnection extends ChannelDuplexHandler {
     boolean keepsAlive = HttpUtil.isKeepAlive(request) && !closing;
     String path = new QueryStringDecoder(request.uri()).path();
     MethodDescriptor<?, ?> method = JsonRoutes.method(path);
-    if (request.decoderResult().cause() instanceof EtcdFault refusal) {
-      answer(context, keepsAlive, 503, Json.error(refusal.status()));
+    if (request.decoderResult().cause() instanceof EtcdException refusal) {
+      answer(context, keepsAlive, 503, EtcdJson.error(refusal.status()));
     } else if (request.decoderResult().isFailure()) {
       answer(
-          context, false, 400, Json.error(Status.INVALID_ARGUMENT.withDescription("bad request")));
+          context,
+          false,
+          400,
+          EtcdJson.error(Status.INVALID_ARGUMENT.withDescription("bad request")));
     } else if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
       // A page of any site could otherwise make a browser write to a store without credentials.
       answer(
           context,
           keepsAlive,
           403,
-          Json.error(Status.PERMISSION_DENIED.withDescription("browsers may not call this API")));
+          EtcdJson.error(
+              Status.PERMISSION_DENIED.withDescription("browsers may not call this API")));
     } else if (method == null) {
       JsonServer.Page page = request.method().equals(HttpMethod.GET) ? server.page(path) : null;
       answer(context, keepsAlive, page == null ? JsonServer.NOT_FOUND : page);
@@ -132,7 +136,7 @@ final class JsonConnection extends ChannelDuplexHandler {
           context,
           keepsAlive,
           405,
-          Json.error(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
+          EtcdJson.error(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
     } else {
       current = new Exchange<>(context, method, keepsAlive);
     }
@@ -251,13 +255,13 @@ final class JsonConnection extends ChannelDuplexHandler {
       try {
         Message prototype = (Message) Objects.requireNonNull(prototype());
         List<Message> messages =
-            Json.parse(
+            EtcdJson.parse(
                 request.content().toString(StandardCharsets.UTF_8),
                 prototype,
                 !method.getType().clientSendsOneMessage());
         ServerMethodDefinition<?, ?> handler = server.handler(method.getFullMethodName());
         call.start(handler, headers, messages);
-      } catch (EtcdFault fault) {
+      } catch (EtcdException fault) {
         end(fault.status(), () -> {});
       }
     }
@@ -319,13 +323,13 @@ final class JsonConnection extends ChannelDuplexHandler {
     private ChannelFuture last(Status status) {
       if (begun) {
         if (!status.isOk()) {
-          var _ = context.write(new DefaultHttpContent(bytes(Json.lateError(status) + "\n")));
+          var _ = context.write(new DefaultHttpContent(bytes(EtcdJson.lateError(status) + "\n")));
         }
         return context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
       }
       if (!status.isOk()) {
         only.discard();
-        only.append(Json.error(status));
+        only.append(EtcdJson.error(status));
       }
       return only.send(context, JsonServer.httpStatus(status), keepsAlive);
     }

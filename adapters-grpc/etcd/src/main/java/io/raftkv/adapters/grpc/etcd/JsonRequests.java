@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the requests of one connection, and counts their bodies in the node's budget. A refused
- * request goes on at once, with an {@link EtcdFault} as its decoder result. Only the connection's
- * thread uses this class.
+ * request goes on at once, with an {@link EtcdException} as its decoder result. Only the
+ * connection's thread uses this class.
  */
 final class JsonRequests extends HttpObjectAggregator {
   /** The largest body. Base64 takes four bytes for three. */
-  private static final int BODY_BYTES_MAX = (KvService.REQUEST_BYTES_MAX + (1 << 19)) / 3 * 4;
+  private static final int BODY_BYTES_MAX = (EtcdKvService.REQUEST_BYTES_MAX + (1 << 19)) / 3 * 4;
 
   private final ByteBudget.Share share;
   private final Queue<Integer> unanswered = new ArrayDeque<>(); // the sizes of whole requests
@@ -69,7 +69,7 @@ final class JsonRequests extends HttpObjectAggregator {
   }
 
   private static void refuse(HttpContent part, Problem why) {
-    part.setDecoderResult(DecoderResult.failure(new EtcdFault(Faults.of(why))));
+    part.setDecoderResult(DecoderResult.failure(new EtcdException(EtcdErrors.of(why))));
   }
 
   @Override

@@ -25,7 +25,7 @@ final class JsonServer {
   private static final String TEXT = "text/plain; version=0.0.4; charset=utf-8";
 
   static final Page NOT_FOUND =
-      new Page(404, JSON, Json.error(Status.NOT_FOUND.withDescription("Not Found")));
+      new Page(404, JSON, EtcdJson.error(Status.NOT_FOUND.withDescription("Not Found")));
 
   private final Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
   private final UseCases useCases;
@@ -74,7 +74,7 @@ final class JsonServer {
       case "/health" -> new Page(notReady == null ? 200 : 503, JSON, health(notReady));
       case "/readyz" -> probe(notReady);
       case "/livez" -> probe(ailment);
-      case "/metrics" -> hasMetrics ? new Page(200, TEXT, Series.of(useCases)) : null;
+      case "/metrics" -> hasMetrics ? new Page(200, TEXT, EtcdMetrics.of(useCases)) : null;
       default -> null;
     };
   }

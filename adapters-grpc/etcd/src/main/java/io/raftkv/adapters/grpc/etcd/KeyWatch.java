@@ -2,7 +2,7 @@ package io.raftkv.adapters.grpc.etcd;
 
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
-import io.raftkv.adapters.grpc.Failures;
+import io.raftkv.adapters.grpc.InternalErrors;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
@@ -13,7 +13,7 @@ import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
 import io.raftkv.application.edge.Admission;
-import io.raftkv.application.edge.Tenancy;
+import io.raftkv.application.edge.CallerShards;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.Key;
@@ -49,18 +49,18 @@ final class KeyWatch implements Watcher {
   private static final int COLLECTED_BYTES_MAX = 32 << 10;
 
   /** The size from which on a response is sent in parts, if the client knows parts. */
-  private static final int WHOLE_BYTES_MAX = KvService.REQUEST_BYTES_MAX + (1 << 19);
+  private static final int WHOLE_BYTES_MAX = EtcdKvService.REQUEST_BYTES_MAX + (1 << 19);
 
   /** The size of events that a client which knows parts gets as the parts of one response. */
   private static final int JOINED_BYTES_MAX = 2 * WHOLE_BYTES_MAX;
 
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  private final WatchStream stream;
-  private final WatchStream.Reply reply;
+  private final EtcdWatchStream stream;
+  private final EtcdWatchStream.Reply reply;
   private final WatchCreateRequest request;
   private final KeyValueStore store;
-  private final Heads first;
+  private final ResponseHeaders first;
   private final Admission.Granted caller;
   private final KeyRange range;
   private final ChangeEvents events;
@@ -80,17 +80,17 @@ final class KeyWatch implements Watcher {
 
   /** Creates a watch that is not open yet. Throws if the caller may not read the whole range. */
   KeyWatch(
-      WatchStream stream,
-      WatchStream.Reply reply,
+      EtcdWatchStream stream,
+      EtcdWatchStream.Reply reply,
       WatchCreateRequest request,
       Admission.Granted caller,
       KeyRange range,
-      Heads first,
+      ResponseHeaders first,
       ChangeEvents events) {
     this.stream = stream;
     this.reply = reply;
     this.request = request;
-    this.store = Visit.store(caller, Action.READ_KEYS, range);
+    this.store = CallContext.store(caller, Action.READ_KEYS, range);
     this.caller = caller;
     this.range = range;
     this.first = first;
@@ -100,16 +100,16 @@ final class KeyWatch implements Watcher {
   }
 
   /** Returns the headers of the group that has the keys now. */
-  Heads heads() {
+  ResponseHeaders heads() {
     return first.of(caller, range);
   }
 
-  /** Returns the group that has the keys now, as {@link Tenancy#groupOf} does. */
+  /** Returns the group that has the keys now, as {@link CallerShards#groupOf} does. */
   long group() {
     return caller.tenancy().groupOf(range);
   }
 
-  WatchStream.Reply reply() {
+  EtcdWatchStream.Reply reply() {
     return reply;
   }
 
@@ -133,7 +133,7 @@ final class KeyWatch implements Watcher {
   /** Returns the range of a request; null if it is empty. No key at all stands for the first. */
   static @Nullable KeyRange range(WatchCreateRequest request) {
     ByteString start = request.getKey().isEmpty() ? ZERO : request.getKey();
-    KeyRange range = Messages.range(start, request.getRangeEnd());
+    KeyRange range = EtcdMessages.range(start, request.getRangeEnd());
     return range.isEmpty() ? null : range;
   }
 
@@ -147,7 +147,7 @@ final class KeyWatch implements Watcher {
         new WatchQuery(
             range,
             kinds(),
-            inPast ? Math.max(1, Heads.ours(request.getStartRevision())) : 0,
+            inPast ? Math.max(1, ResponseHeaders.ours(request.getStartRevision())) : 0,
             0,
             false,
             request.getProgressNotify() ? PROGRESS_INTERVAL : NEVER);
@@ -163,14 +163,14 @@ final class KeyWatch implements Watcher {
                 })
             .exceptionally(
                 fault -> { // all later requests of the stream would wait for the answer
-                  stream.fail(Failures.statusOf(fault));
+                  stream.fail(InternalErrors.statusOf(fault));
                   return null;
                 });
   }
 
   /** Returns whether the watch can begin at its start revision. If not, it has ended. */
   private CompletableFuture<Boolean> checkStart(WatchQuery query) {
-    Key any = OwnWrites.anyKey(range);
+    Key any = ReadYourWrites.anyKey(range);
     return first
         .current(caller, range, ReadConsistency.STALE) // for the first header
         .thenCompose(_ -> store.getAt(any, query.startRevision() - 1, ReadConsistency.STALE))
@@ -342,21 +342,21 @@ final class KeyWatch implements Watcher {
         sendEnd(
             response(heads().bare())
                 .setCanceled(true)
-                .setCompactRevision(Heads.shown(compacted.oldestRevision()))
+                .setCompactRevision(ResponseHeaders.shown(compacted.oldestRevision()))
                 .build());
       }
-      case WatchSignal.Denied(Denial denial) -> refused(Faults.of(denial));
+      case WatchSignal.Denied(Denial denial) -> refused(EtcdErrors.of(denial));
       // The client opens a new stream, with a new token.
-      case WatchSignal.TokenExpired _ -> stream.fail(Faults.STOPPED);
+      case WatchSignal.TokenExpired _ -> stream.fail(EtcdErrors.STOPPED);
       case WatchSignal.Refused(Refusal refusal) -> {
-        Status status = Faults.of(refusal);
+        Status status = EtcdErrors.of(refusal);
         if (status.getCode() == Status.Code.UNAVAILABLE) {
           stream.fail(status);
         } else {
           refused(status);
         }
       }
-      case WatchSignal.Failed _ -> stream.fail(Faults.STOPPED);
+      case WatchSignal.Failed _ -> stream.fail(EtcdErrors.STOPPED);
     }
   }
 
@@ -364,10 +364,10 @@ final class KeyWatch implements Watcher {
     sendEnd(
         WatchResponse.newBuilder()
             .setHeader(heads().now())
-            .setWatchId(opened ? id : WatchStream.NO_WATCH)
+            .setWatchId(opened ? id : EtcdWatchStream.NO_WATCH)
             .setCreated(!opened)
             .setCanceled(true)
-            .setCancelReason(WatchStream.reason(why))
+            .setCancelReason(EtcdWatchStream.reason(why))
             .build());
   }
 }

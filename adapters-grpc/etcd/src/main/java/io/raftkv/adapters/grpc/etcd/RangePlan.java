@@ -1,6 +1,6 @@
 package io.raftkv.adapters.grpc.etcd;
 
-import io.raftkv.application.api.AnswerBudget;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.domain.state.VersionedValue;
@@ -16,12 +16,12 @@ record RangePlan(RangeRequest request, KeyRange range) {
   static RangePlan of(RangeRequest request) {
     if (request.getSortOrder() == SortOrder.UNRECOGNIZED
         || request.getSortTarget() == SortTarget.UNRECOGNIZED) {
-      throw new EtcdFault(Faults.INVALID_SORT);
+      throw new EtcdException(EtcdErrors.INVALID_SORT);
     }
     if (request.getRevision() < 0) {
-      throw new EtcdFault(Faults.COMPACTED);
+      throw new EtcdException(EtcdErrors.COMPACTED);
     }
-    return new RangePlan(request, Messages.range(request.getKey(), request.getRangeEnd()));
+    return new RangePlan(request, EtcdMessages.range(request.getKey(), request.getRangeEnd()));
   }
 
   /** Returns whether all keys must be read although the response has a limit. */
@@ -73,7 +73,7 @@ record RangePlan(RangeRequest request, KeyRange range) {
       List<KeyEntry> entries,
       boolean hasMore,
       long total,
-      AnswerBudget budget) {
+      ResponseBudget budget) {
     long count = counts() ? total : entries.size();
     boolean withValues = !request.getKeysOnly();
     if (request.getCountOnly()) {
@@ -95,11 +95,11 @@ record RangePlan(RangeRequest request, KeyRange range) {
 
   /** Returns how many keys fit into the limit and the bytes. The first one always does. */
   private int fitting(List<KeyEntry> entries, long room) {
-    long most = Math.min(Math.min(entries.size(), AnswerBudget.KEYS_MAX), request.getLimit());
+    long most = Math.min(Math.min(entries.size(), ResponseBudget.KEYS_MAX), request.getLimit());
     long bytes = 0;
     int keys = 0;
     for (; keys < most; keys++) {
-      bytes += AnswerBudget.bytesOf(entries.get(keys), !request.getKeysOnly());
+      bytes += ResponseBudget.bytesOf(entries.get(keys), !request.getKeysOnly());
       if (keys > 0 && bytes > room) {
         break;
       }
@@ -130,11 +130,11 @@ record RangePlan(RangeRequest request, KeyRange range) {
 
   private boolean passes(VersionedValue versioned) {
     return isWithin(
-            Heads.shown(versioned.modRevision()),
+            ResponseHeaders.shown(versioned.modRevision()),
             request.getMinModRevision(),
             request.getMaxModRevision())
         && isWithin(
-            Heads.shown(versioned.createRevision()),
+            ResponseHeaders.shown(versioned.createRevision()),
             request.getMinCreateRevision(),
             request.getMaxCreateRevision());
   }

@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.adapters.grpc.CallMemory;
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
@@ -12,9 +11,10 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Reservation;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.Admission;
-import io.raftkv.application.edge.Tenancy;
+import io.raftkv.application.edge.CallerShards;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -45,9 +45,9 @@ final class RangeReads {
   private static final CompletableFuture<ReadConsistency> LINEARIZABLE =
       CompletableFuture.completedFuture(ReadConsistency.LINEARIZABLE);
 
-  private final Heads heads;
+  private final ResponseHeaders heads;
   private final Executor scans;
-  private final AnswerBudget budget;
+  private final ResponseBudget budget;
   private final BooleanSupplier hasShards;
   private final Supplier<StoreStatistics> statistics;
 
@@ -57,9 +57,9 @@ final class RangeReads {
    * @param scans runs scans, which may take long
    */
   RangeReads(
-      Heads heads,
+      ResponseHeaders heads,
       Executor scans,
-      AnswerBudget budget,
+      ResponseBudget budget,
       BooleanSupplier hasShards,
       Supplier<StoreStatistics> statistics) {
     this.statistics = statistics;
@@ -69,7 +69,7 @@ final class RangeReads {
     this.hasShards = hasShards;
   }
 
-  AnswerBudget budget() {
+  ResponseBudget budget() {
     return budget;
   }
 
@@ -94,13 +94,13 @@ final class RangeReads {
 
   /** Refuses a response that is larger than the node can build. */
   void checkSize(long bytes, long keys) {
-    if (keys > 1 && (bytes > budget.largestBytes() || keys > AnswerBudget.KEYS_MAX)) {
+    if (keys > 1 && (bytes > budget.largestBytes() || keys > ResponseBudget.KEYS_MAX)) {
       throw tooLarge();
     }
   }
 
-  private EtcdFault tooLarge() {
-    return new EtcdFault(
+  private EtcdException tooLarge() {
+    return new EtcdException(
         Status.RESOURCE_EXHAUSTED.withDescription(
             "etcdserver: the range is too large for one response of this node; ask for it in"
                 + " parts, with a limit, or in narrower ranges if it is sorted or filtered"
@@ -114,7 +114,7 @@ final class RangeReads {
    */
   CompletableFuture<RangeResult> result(
       Admission.Granted caller, RangePlan plan, @Nullable Reservation memory) {
-    KeyValueStore store = Visit.store(caller, Action.READ_KEYS, plan.range());
+    KeyValueStore store = CallContext.store(caller, Action.READ_KEYS, plan.range());
     return whenReadable(caller, store, plan)
         .thenCompose(consistency -> result(caller, store, plan, consistency, memory));
   }
@@ -144,12 +144,12 @@ final class RangeReads {
           () ->
               (revision == 0
                       ? store.get(sole, consistency)
-                      : store.getAt(sole, Heads.ours(revision), consistency))
+                      : store.getAt(sole, ResponseHeaders.ours(revision), consistency))
                   .thenApply(
                       reply -> result(heads.of(caller, KeyRange.of(sole)), plan, sole, reply));
       return memory == null
           ? get.get()
-          : memory.read(get, RangeResult::bytes).thenApply(Answer::granted);
+          : memory.read(get, RangeResult::bytes).thenApply(EtcdResponder::granted);
     }
     long room = plan.request().getLimit() > 0 ? budget.pageBytes() : budget.largestBytes();
     PageQuery query = query(plan, consistency, plan.needsAll() ? Long.MAX_VALUE : room);
@@ -189,15 +189,15 @@ final class RangeReads {
 
   /** Returns the key whose read answers the request; null if a scan must answer it. */
   private static @Nullable Key probe(Admission.Granted caller, RangePlan plan) {
-    if (plan.range().isEmpty() && caller.tenancy().home() != Tenancy.FIRST) {
+    if (plan.range().isEmpty() && caller.tenancy().home() != CallerShards.FIRST) {
       // The first group would answer a scan of nothing, with its own revision.
       return caller.rights().readable().parts().stream()
           .findFirst()
-          .map(OwnWrites::anyKey)
+          .map(ReadYourWrites::anyKey)
           .orElse(null);
     }
     return plan.request().getRevision() == EMPTY
-        ? OwnWrites.anyKey(plan.range())
+        ? ReadYourWrites.anyKey(plan.range())
         : plan.range().soleKey();
   }
 
@@ -212,15 +212,15 @@ final class RangeReads {
     Reservation memory = CallMemory.RESERVATION.get();
     client.setOnCancelHandler(() -> {}); // otherwise parts for cancelled calls throw
     client.setOnReadyHandler(stream::ready);
-    Visit.CURRENT
+    CallContext.CURRENT
         .get()
         .enter(
             caller -> {
               var _ =
-                  Answer.begun(() -> start(stream, caller, RangePlan.of(request), memory))
+                  EtcdResponder.begun(() -> start(stream, caller, RangePlan.of(request), memory))
                       .exceptionally(
                           fault -> {
-                            client.onError(Answer.statusOf(fault).asRuntimeException());
+                            client.onError(EtcdResponder.statusOf(fault).asRuntimeException());
                             return null;
                           });
             },
@@ -230,7 +230,7 @@ final class RangeReads {
   private CompletableFuture<Void> start(
       RangeStream stream, Admission.Granted caller, RangePlan plan, Reservation memory) {
     if (plan.needsAll()) { // as in etcd; clients then ask for the whole response
-      throw new EtcdFault(
+      throw new EtcdException(
           Status.UNIMPLEMENTED.withDescription(
               "etcdserver: a range in parts can only be sorted by its keys, and not be filtered"));
     }
@@ -239,7 +239,7 @@ final class RangeReads {
         || plan.request().getCountOnly()) {
       return read(caller, plan).thenCompose(nothing -> stream.send(List.of(), nothing));
     }
-    KeyValueStore store = Visit.store(caller, Action.READ_KEYS, plan.range());
+    KeyValueStore store = CallContext.store(caller, Action.READ_KEYS, plan.range());
     return whenReadable(caller, store, plan)
         .thenCompose(
             consistency ->
@@ -269,7 +269,7 @@ final class RangeReads {
               attempt -> scan(caller.store(), attempt),
               query,
               page -> page,
-              page -> AnswerBudget.bytesOf(page.entries(), withValues),
+              page -> ResponseBudget.bytesOf(page.entries(), withValues),
               memory)
           .thenCompose(page -> send(query, page));
     }
@@ -304,7 +304,7 @@ final class RangeReads {
             reply ->
                 switch (reply) {
                   case PageReply.Page page -> page;
-                  case ReadFailure failure -> throw new EtcdFault(Faults.of(failure));
+                  case ReadFailure failure -> throw new EtcdException(EtcdErrors.of(failure));
                 });
   }
 
@@ -313,12 +313,12 @@ final class RangeReads {
     int keys =
         bytes == Long.MAX_VALUE
             ? Integer.MAX_VALUE - 1 // with a limit, the store gives a short page and no refusal
-            : Math.clamp(bytes / AnswerBudget.KEY_BYTES, 1, AnswerBudget.KEYS_MAX);
+            : Math.clamp(bytes / ResponseBudget.KEY_BYTES, 1, ResponseBudget.KEYS_MAX);
     KeyRange range = plan.range();
     long asked = plan.request().getRevision();
     return new PageQuery(
         range.isEmpty() ? List.of() : List.of(range),
-        asked == 0 ? 0 : Heads.ours(asked),
+        asked == 0 ? 0 : ResponseHeaders.ours(asked),
         plan.reverse(),
         Math.min(plan.limit(), keys),
         plan.request().getKeysOnly() ? Long.MAX_VALUE : bytes,
@@ -326,7 +326,7 @@ final class RangeReads {
         plan.counts());
   }
 
-  private RangeResult result(Heads heads, RangePlan plan, Key key, ReadReply reply) {
+  private RangeResult result(ResponseHeaders heads, RangePlan plan, Key key, ReadReply reply) {
     return switch (reply) {
       case ReadReply.Found(var versioned, long revision) ->
           plan.result(
@@ -337,11 +337,11 @@ final class RangeReads {
               budget);
       case ReadReply.NotFound(long revision) ->
           plan.result(heads.at(revision), List.of(), false, 0, budget);
-      case ReadFailure failure -> throw new EtcdFault(Faults.of(failure));
+      case ReadFailure failure -> throw new EtcdException(EtcdErrors.of(failure));
     };
   }
 
-  private RangeResult result(Heads heads, RangePlan plan, PageReply.Page page) {
+  private RangeResult result(ResponseHeaders heads, RangePlan plan, PageReply.Page page) {
     if (page.hasMore() && plan.limit() == Integer.MAX_VALUE) {
       throw tooLarge();
     }

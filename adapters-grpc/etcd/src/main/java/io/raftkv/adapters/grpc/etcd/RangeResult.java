@@ -1,6 +1,6 @@
 package io.raftkv.adapters.grpc.etcd;
 
-import io.raftkv.application.api.AnswerBudget;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.protocol.etcd.RangeResponse;
 import io.raftkv.protocol.etcd.ResponseHeader;
@@ -17,7 +17,7 @@ record RangeResult(
 
   /** Returns the memory that the response takes at most. */
   long bytes() {
-    return AnswerBudget.bytesOf(entries, withValues);
+    return ResponseBudget.bytesOf(entries, withValues);
   }
 
   RangeResult withHeader(ResponseHeader other) {
@@ -28,7 +28,7 @@ record RangeResult(
     RangeResponse.Builder response =
         RangeResponse.newBuilder().setHeader(header).setCount(count).setMore(more);
     for (KeyEntry entry : entries) {
-      response.addKvs(Messages.keyValue(entry, withValues));
+      response.addKvs(EtcdMessages.keyValue(entry, withValues));
     }
     return response.build();
   }

@@ -69,7 +69,7 @@ final class RangeStream {
     while (pageSent != null && client.isReady()) {
       RangeResponse.Builder part = RangeResponse.newBuilder();
       for (int bytes = 0; sent < entries.size() && bytes < PART_BYTES; sent++) {
-        KeyValue next = Messages.keyValue(entries.get(sent), withValues);
+        KeyValue next = EtcdMessages.keyValue(entries.get(sent), withValues);
         part.addKvs(next);
         bytes += next.getSerializedSize();
       }

@@ -1,9 +1,9 @@
 package io.raftkv.adapters.grpc.etcd;
 
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.Reservation;
+import io.raftkv.application.api.ResponseBudget;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -46,7 +46,7 @@ record ReservedScan<T>(
         .read(
             () -> scan.apply(attempt).thenApply(whole),
             found -> found.isPresent() ? size.applyAsLong(found.get()) : next)
-        .thenApply(Answer::granted)
+        .thenApply(EtcdResponder::granted)
         .thenCompose(
             found -> found.map(CompletableFuture::completedFuture).orElseGet(() -> run(next)));
   }
@@ -56,7 +56,7 @@ record ReservedScan<T>(
         query.ranges(),
         query.revision(),
         query.reverse(),
-        (int) Math.min(query.limit(), bytes / AnswerBudget.KEY_BYTES),
+        (int) Math.min(query.limit(), bytes / ResponseBudget.KEY_BYTES),
         bytes,
         query.consistency(),
         query.counts());

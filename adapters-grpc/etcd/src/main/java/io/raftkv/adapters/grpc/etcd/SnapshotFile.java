@@ -31,28 +31,28 @@ final class SnapshotFile {
    * @param page all keys at one revision
    * @param term the term of Raft
    */
-  static BoltFile of(PageReply.Page page, List<Leases.Held> leases, long term) {
-    Map<String, List<? extends BoltFile.Element>> buckets = new HashMap<>();
+  static BoltWriter of(PageReply.Page page, List<Leases.Held> leases, long term) {
+    Map<String, List<? extends BoltWriter.Element>> buckets = new HashMap<>();
     EMPTY.forEach(name -> buckets.put(name, List.of()));
     buckets.put("key", new Versions(page.entries()));
-    List<BoltFile.Element> granted = new ArrayList<>();
+    List<BoltWriter.Element> granted = new ArrayList<>();
     leases.stream()
         .sorted(Comparator.comparingLong(Leases.Held::id))
         .forEach(lease -> granted.add(element(lease)));
     buckets.put("lease", granted);
-    ByteString revision = revision(Heads.shown(page.storeRevision()), 0);
+    ByteString revision = revision(ResponseHeaders.shown(page.storeRevision()), 0);
     buckets.put(
         "meta",
         List.of(
-            new BoltFile.Known(ByteString.copyFromUtf8("consistent_index"), number(1)),
-            new BoltFile.Known(ByteString.copyFromUtf8("finishedCompactRev"), revision),
-            new BoltFile.Known(ByteString.copyFromUtf8("scheduledCompactRev"), revision),
-            new BoltFile.Known(ByteString.copyFromUtf8("term"), number(term))));
-    return new BoltFile(buckets);
+            new BoltWriter.Known(ByteString.copyFromUtf8("consistent_index"), number(1)),
+            new BoltWriter.Known(ByteString.copyFromUtf8("finishedCompactRev"), revision),
+            new BoltWriter.Known(ByteString.copyFromUtf8("scheduledCompactRev"), revision),
+            new BoltWriter.Known(ByteString.copyFromUtf8("term"), number(term))));
+    return new BoltWriter(buckets);
   }
 
-  private static BoltFile.Element element(Leases.Held lease) {
-    return new BoltFile.Known(
+  private static BoltWriter.Element element(Leases.Held lease) {
+    return new BoltWriter.Known(
         number(lease.id()),
         Lease.newBuilder()
             .setID(lease.id())
@@ -76,7 +76,7 @@ final class SnapshotFile {
   }
 
   /** The versions of all keys in the order of their revisions, encoded when they are needed. */
-  private static final class Versions extends AbstractList<BoltFile.Element> {
+  private static final class Versions extends AbstractList<BoltWriter.Element> {
     private final List<KeyEntry> entries;
     private final int[] positions;
 
@@ -93,11 +93,11 @@ final class SnapshotFile {
     }
 
     @Override
-    public BoltFile.Element get(int index) {
+    public BoltWriter.Element get(int index) {
       KeyEntry entry = entries.get(index);
       return new Version(
-          revision(Heads.shown(entry.versioned().modRevision()), positions[index]),
-          Messages.keyValue(entry, true));
+          revision(ResponseHeaders.shown(entry.versioned().modRevision()), positions[index]),
+          EtcdMessages.keyValue(entry, true));
     }
 
     @Override
@@ -106,7 +106,7 @@ final class SnapshotFile {
     }
   }
 
-  private record Version(ByteString key, KeyValue message) implements BoltFile.Element {
+  private record Version(ByteString key, KeyValue message) implements BoltWriter.Element {
     @Override
     public int size() {
       return message.getSerializedSize();

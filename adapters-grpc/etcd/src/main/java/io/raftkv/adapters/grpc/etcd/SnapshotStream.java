@@ -35,7 +35,7 @@ final class SnapshotStream {
     }
   }
 
-  void start(BoltFile file, ResponseHeader at) {
+  void start(BoltWriter file, ResponseHeader at) {
     synchronized (this) {
       parts = file.parts();
       header = at;

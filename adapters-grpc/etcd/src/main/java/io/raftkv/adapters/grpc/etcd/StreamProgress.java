@@ -1,6 +1,6 @@
 package io.raftkv.adapters.grpc.etcd;
 
-import io.raftkv.application.edge.Tenancy;
+import io.raftkv.application.edge.CallerShards;
 import io.raftkv.protocol.etcd.WatchResponse;
 import java.util.Collection;
 import java.util.HashSet;
@@ -79,7 +79,7 @@ final class StreamProgress {
   /** Returns whether there are watches, and one revision can stand for all of them. */
   private boolean shareRevisions() {
     long[] groups = watches.stream().mapToLong(KeyWatch::group).distinct().limit(2).toArray();
-    return groups.length == 1 && (groups[0] != Tenancy.SEVERAL || watches.size() == 1);
+    return groups.length == 1 && (groups[0] != CallerShards.SEVERAL || watches.size() == 1);
   }
 
   /** Includes a new watch in the current round. */
@@ -124,11 +124,12 @@ final class StreamProgress {
       requests = 0;
     } else if (leastAnswer < Long.MAX_VALUE
         // A watch over several shards reports the shard that is furthest back.
-        && (leastAnswer >= newestSent || (watches.size() == 1 && any.group() == Tenancy.SEVERAL))) {
+        && (leastAnswer >= newestSent
+            || (watches.size() == 1 && any.group() == CallerShards.SEVERAL))) {
       WatchResponse answer =
           WatchResponse.newBuilder()
               .setHeader(any.heads().at(leastAnswer))
-              .setWatchId(WatchStream.NO_WATCH)
+              .setWatchId(EtcdWatchStream.NO_WATCH)
               .build();
       for (; requests > 0; requests--) {
         client.accept(answer);

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 
 /** The run of one transaction, from its reads of past revisions to its response. */
 record TxnCall(
-    Heads heads,
+    ResponseHeaders heads,
     RangeReads reads,
     Admission.Granted caller,
     TxnRequest request,
@@ -41,7 +41,7 @@ record TxnCall(
     return (transaction.onlyReads()
             ? memory.read(() -> run.get().thenApply(this::checked), TxnResponses::bytes)
             : memory.write(keysAtMost(request), run, TxnResponses::bytes))
-        .thenApply(Answer::granted)
+        .thenApply(EtcdResponder::granted)
         .thenCompose(responses -> reads.build(responses.bytes(), responses::build));
   }
 
@@ -126,13 +126,13 @@ record TxnCall(
                           past.results,
                           reads.budget());
                   case OrderedTxnReply.Invalid(var fault) ->
-                      throw new EtcdFault(
+                      throw new EtcdException(
                           fault == OrderedTxnReply.Fault.DUPLICATE_KEY
-                              ? Faults.DUPLICATE_KEY
-                              : Faults.TOO_MANY_OPERATIONS);
+                              ? EtcdErrors.DUPLICATE_KEY
+                              : EtcdErrors.TOO_MANY_OPERATIONS);
                   case OrderedTxnReply.Failed(WriteReply why) ->
-                      throw new EtcdFault(Faults.of(why));
-                  case OrderedTxnReply.Unread _ -> throw new EtcdFault(Faults.TIMED_OUT);
+                      throw new EtcdException(EtcdErrors.of(why));
+                  case OrderedTxnReply.Unread _ -> throw new EtcdException(EtcdErrors.TIMED_OUT);
                 });
   }
 }

@@ -3,13 +3,13 @@ package io.raftkv.adapters.grpc.etcd;
 import com.google.protobuf.ByteString;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTransaction.Operation;
-import io.raftkv.domain.command.Branches;
-import io.raftkv.domain.command.Branches.Condition;
-import io.raftkv.domain.command.Branches.Write;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Comparison.Relation;
 import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.command.TxnTree.Condition;
+import io.raftkv.domain.command.TxnTree.Write;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.protocol.etcd.Compare;
@@ -39,7 +39,7 @@ final class TxnRequests {
             request.getCompareCount(),
             Math.max(request.getSuccessCount(), request.getFailureCount()));
     if (most > OrderedTransaction.LIST_MAX) {
-      throw new EtcdFault(Faults.TOO_MANY_OPERATIONS);
+      throw new EtcdException(EtcdErrors.TOO_MANY_OPERATIONS);
     }
     List<Condition> conditions = new ArrayList<>();
     for (Compare compare : request.getCompareList()) {
@@ -61,7 +61,7 @@ final class TxnRequests {
             case REQUEST_PUT -> put(request.getRequestPut());
             case REQUEST_DELETE_RANGE -> delete(request.getRequestDeleteRange());
             case REQUEST_TXN -> new Operation.Nested(of(request.getRequestTxn()));
-            case REQUEST_NOT_SET -> throw new EtcdFault(Faults.KEY_NOT_FOUND);
+            case REQUEST_NOT_SET -> throw new EtcdException(EtcdErrors.KEY_NOT_FOUND);
           });
     }
     return operations;
@@ -80,7 +80,7 @@ final class TxnRequests {
   }
 
   static Operation put(PutRequest request) {
-    Key key = Messages.key(request.getKey());
+    Key key = EtcdMessages.key(request.getKey());
     Operation.Write write = new Operation.Write(write(key, request));
     return request.getPrevKv() ? afterRead(KeyRange.of(key), write) : write;
   }
@@ -92,36 +92,36 @@ final class TxnRequests {
     }
     return new Write.Rewrite(
         key,
-        request.getIgnoreValue() ? null : Messages.value(request.getValue()),
+        request.getIgnoreValue() ? null : EtcdMessages.value(request.getValue()),
         request.getIgnoreLease()
             ? null
-            : new Branches.Lifetime(Command.NO_DEADLINE, request.getLease()));
+            : new TxnTree.Lifetime(Command.NO_DEADLINE, request.getLease()));
   }
 
   /** Rejects contradictory requests, and leases that cannot exist. */
   static void check(PutRequest request) {
     if (request.getIgnoreValue() && !request.getValue().isEmpty()) {
-      throw new EtcdFault(Faults.VALUE_PROVIDED);
+      throw new EtcdException(EtcdErrors.VALUE_PROVIDED);
     }
     if (request.getIgnoreLease() && request.getLease() != 0) {
-      throw new EtcdFault(Faults.LEASE_PROVIDED);
+      throw new EtcdException(EtcdErrors.LEASE_PROVIDED);
     }
     if (request.getLease() < 0) {
-      throw new EtcdFault(Faults.LEASE_NOT_FOUND);
+      throw new EtcdException(EtcdErrors.LEASE_NOT_FOUND);
     }
   }
 
   static Command.Put command(Key key, PutRequest request) {
     return new Command.Put(
         key,
-        Messages.value(request.getValue()),
+        EtcdMessages.value(request.getValue()),
         Command.NO_DEADLINE,
         Precondition.NONE,
         request.getLease());
   }
 
   private static Operation delete(DeleteRangeRequest request) {
-    KeyRange range = Messages.range(request.getKey(), request.getRangeEnd());
+    KeyRange range = EtcdMessages.range(request.getKey(), request.getRangeEnd());
     Operation.Write write = new Operation.Write(new Write.Delete(range));
     return request.getPrevKv() ? afterRead(range, write) : write;
   }
@@ -133,14 +133,15 @@ final class TxnRequests {
   }
 
   private static Condition condition(Compare compare) {
-    KeyRange range = Messages.range(compare.getKey(), compare.getRangeEnd());
+    KeyRange range = EtcdMessages.range(compare.getKey(), compare.getRangeEnd());
     Relation relation =
         switch (compare.getResult()) {
           case EQUAL -> Relation.EQUAL;
           case NOT_EQUAL -> Relation.NOT_EQUAL;
           case LESS -> Relation.LESS;
           case GREATER -> Relation.GREATER;
-          case UNRECOGNIZED -> throw Faults.unsupported("the result of a comparison is unknown");
+          case UNRECOGNIZED ->
+              throw EtcdErrors.unsupported("the result of a comparison is unknown");
         };
     return switch (compare.getTarget()) {
       case VERSION -> new Condition(range, relation, new Operand.Version(compare.getVersion()));
@@ -154,10 +155,10 @@ final class TxnRequests {
               range, relation, new Operand.ModRevision(ours(relation, compare.getModRevision())));
       case VALUE -> {
         ByteString value = compare.getValue();
-        yield new Condition(range, relation, new Operand.Content(Messages.value(value)));
+        yield new Condition(range, relation, new Operand.Content(EtcdMessages.value(value)));
       }
       case LEASE -> new Condition(range, relation, new Operand.Lease(compare.getLease()));
-      case UNRECOGNIZED -> throw Faults.unsupported("the target of a comparison is unknown");
+      case UNRECOGNIZED -> throw EtcdErrors.unsupported("the target of a comparison is unknown");
     };
   }
 
@@ -168,7 +169,7 @@ final class TxnRequests {
    */
   private static long ours(Relation relation, long revision) {
     if (revision != 1) {
-      return revision <= 0 ? revision : Heads.ours(revision);
+      return revision <= 0 ? revision : ResponseHeaders.ours(revision);
     }
     return switch (relation) {
       case LESS -> 1;

@@ -1,9 +1,9 @@
 package io.raftkv.adapters.grpc.etcd;
 
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.OrderedTxnReply.Chosen;
 import io.raftkv.application.api.OrderedTxnReply.Result;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.domain.state.KeyEntry;
 import io.raftkv.protocol.etcd.DeleteRangeRequest;
 import io.raftkv.protocol.etcd.DeleteRangeResponse;
@@ -28,7 +28,7 @@ import java.util.function.Supplier;
  */
 final class TxnResponses {
   private final Map<RangeRequest, RangeResult> past;
-  private final AnswerBudget budget;
+  private final ResponseBudget budget;
   private final Supplier<TxnResponse> whole;
   private long bytes;
   private long keys;
@@ -45,7 +45,7 @@ final class TxnResponses {
       OrderedTxnReply.Done done,
       ResponseHeader header,
       Map<RangeRequest, RangeResult> past,
-      AnswerBudget budget) {
+      ResponseBudget budget) {
     this.past = past;
     this.budget = budget;
     this.revision = done.revision();
@@ -116,7 +116,7 @@ final class TxnResponses {
   /** Returns the header of a part, which has only the revision that the part has seen. */
   private ResponseHeader header(boolean changes) {
     long seen = changes && !changed ? revision - 1 : revision;
-    return ResponseHeader.newBuilder().setRevision(Heads.shown(seen)).build();
+    return ResponseHeader.newBuilder().setRevision(ResponseHeaders.shown(seen)).build();
   }
 
   private Consumer<ResponseOp.Builder> range(RangeRequest request, Result result, boolean changes) {
@@ -140,7 +140,7 @@ final class TxnResponses {
     PutResponse.Builder put = PutResponse.newBuilder().setHeader(header(changes));
     List<KeyEntry> before = request.getPrevKv() ? before(result) : List.of();
     return response -> {
-      before.forEach(entry -> put.setPrevKv(Messages.keyValue(entry, true)));
+      before.forEach(entry -> put.setPrevKv(EtcdMessages.keyValue(entry, true)));
       response.setResponsePut(put);
     };
   }
@@ -154,7 +154,7 @@ final class TxnResponses {
     DeleteRangeResponse.Builder deletion =
         DeleteRangeResponse.newBuilder().setDeleted(deleted).setHeader(header(changes));
     return response -> {
-      before.forEach(entry -> deletion.addPrevKvs(Messages.keyValue(entry, true)));
+      before.forEach(entry -> deletion.addPrevKvs(EtcdMessages.keyValue(entry, true)));
       response.setResponseDeleteRange(deletion);
     };
   }
@@ -162,7 +162,7 @@ final class TxnResponses {
   /** Returns the keys that were read before a write replaced them, and counts them. */
   private List<KeyEntry> before(Result result) {
     List<KeyEntry> entries = ((Result.Read) nested(result).results().getFirst()).entries();
-    bytes += AnswerBudget.bytesOf(entries, true);
+    bytes += ResponseBudget.bytesOf(entries, true);
     keys += entries.size();
     return entries;
   }

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 /** A client that reads no responses cannot make a stream hold more and more of them. */
 final class BackPressureTest {
   private final ServedEtcd served;
-  private final Heads heads;
+  private final ResponseHeaders heads;
 
   BackPressureTest() throws IOException {
     served = new ServedEtcd();
-    heads = new Heads(served.cluster, served.useCases.node());
+    heads = new ResponseHeaders(served.cluster, served.useCases.node());
   }
 
   @AfterEach
@@ -34,7 +34,7 @@ final class BackPressureTest {
   @Test
   void renewalsAreReadAsFastAsTheirAnswers() {
     ScriptedClient<LeaseKeepAliveRequest, LeaseKeepAliveResponse> client = new ScriptedClient<>();
-    client.open(served, new LeaseService(heads)::leaseKeepAlive);
+    client.open(served, new EtcdLeaseService(heads)::leaseKeepAlive);
     for (int id = 1; id <= 3_000; id++) {
       client.send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
     }
@@ -59,7 +59,7 @@ final class BackPressureTest {
     client.open(
         served,
         LeaderRequest.newBuilder().setName(name).build(),
-        new ElectionService(heads, reads)::observe);
+        new EtcdElectionService(heads, reads)::observe);
 
     ProclaimRequest.Builder proclaim = ProclaimRequest.newBuilder().setLeader(leader);
     for (int i = 1; i <= 5; i++) {

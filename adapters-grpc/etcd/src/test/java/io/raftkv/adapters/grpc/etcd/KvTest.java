@@ -276,7 +276,7 @@ final class KvTest {
     served.caughtUp = CompletableFuture.completedFuture(Refusal.NO_LEADER);
     StatusRuntimeException refused =
         assertThrows(StatusRuntimeException.class, this::statusRevision);
-    assertEquals(Faults.NO_LEADER.getDescription(), refused.getStatus().getDescription());
+    assertEquals(EtcdErrors.NO_LEADER.getDescription(), refused.getStatus().getDescription());
     var _ =
         ClusterGrpc.newBlockingStub(served.channel)
             .memberList(MemberListRequest.getDefaultInstance());
@@ -297,7 +297,7 @@ final class KvTest {
             served
                 .live
                 .store()
-                .put(TxnRequests.command(Messages.key(request.getKey()), request), null)
+                .put(TxnRequests.command(EtcdMessages.key(request.getKey()), request), null)
                 .thenApply(_ -> new ReadBarrier.Reached(null));
   }
 

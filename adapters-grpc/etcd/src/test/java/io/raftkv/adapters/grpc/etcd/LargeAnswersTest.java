@@ -12,7 +12,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.raftkv.application.api.AnswerBudget;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import io.raftkv.domain.state.Retention;
@@ -53,8 +53,8 @@ final class LargeAnswersTest {
   private final AtomicLong nanos = new AtomicLong();
 
   private volatile boolean timePasses;
-  private final AnswerBudget budget =
-      new AnswerBudget(BUDGET, 32 << 20, Duration.ofDays(1), nanos::get, this::checkLater);
+  private final ResponseBudget budget =
+      new ResponseBudget(BUDGET, 32 << 20, Duration.ofDays(1), nanos::get, this::checkLater);
   private ServedEtcd served;
   private KVGrpc.KVBlockingStub kv;
 
@@ -109,7 +109,7 @@ final class LargeAnswersTest {
   void responseSharesItsValuesWithTheStore() {
     byte[] bytes = new byte[VALUE_BYTES];
     VersionedValue stored = VersionedValue.copy(Value.wrap(bytes), 1, 1, 1, 0, 0);
-    ByteString shown = Messages.keyValue(Key.of("k"), stored, true).getValue();
+    ByteString shown = EtcdMessages.keyValue(Key.of("k"), stored, true).getValue();
     bytes[0] = 1;
     assertEquals(1, shown.byteAt(0), "a copy of a full store does not fit into the heap");
   }

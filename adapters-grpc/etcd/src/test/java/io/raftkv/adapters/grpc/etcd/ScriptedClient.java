@@ -47,8 +47,8 @@ class ScriptedClient<Q, R> extends ServerCallStreamObserver<R> {
   }
 
   private static Context context(ServedEtcd served) {
-    Visit visit =
-        new Visit(
+    CallContext visit =
+        new CallContext(
             served.useCases.entrance(),
             Credentials.NONE,
             new CallOrigin(
@@ -58,7 +58,10 @@ class ScriptedClient<Q, R> extends ServerCallStreamObserver<R> {
             false,
             null);
     return Context.ROOT.withValues(
-        Visit.CURRENT, visit, CallMemory.RESERVATION, served.useCases.answers().open(() -> {}));
+        CallContext.CURRENT,
+        visit,
+        CallMemory.RESERVATION,
+        served.useCases.answers().open(() -> {}));
   }
 
   /** Sends a request, which waits if the server reads none now. */

@@ -6,8 +6,8 @@ import io.raftkv.protocol.etcd.WatchResponse;
 /** A scripted client of a watch stream. */
 final class ScriptedWatchClient extends ScriptedClient<WatchRequest, WatchResponse> {
   ScriptedWatchClient(ServedEtcd served) {
-    Heads heads = new Heads(served.cluster, served.useCases.node());
-    open(served, new WatchService(heads, served.cluster, System::nanoTime)::watch);
+    ResponseHeaders heads = new ResponseHeaders(served.cluster, served.useCases.node());
+    open(served, new EtcdWatchService(heads, served.cluster, System::nanoTime)::watch);
   }
 
   void send(WatchRequest.Builder request) {

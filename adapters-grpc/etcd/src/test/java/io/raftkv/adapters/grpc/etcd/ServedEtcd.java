@@ -3,25 +3,25 @@ package io.raftkv.adapters.grpc.etcd;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.raftkv.adapters.grpc.GrpcTls;
-import io.raftkv.application.api.AnswerBudget;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Deadlines;
-import io.raftkv.application.api.NodeInspection;
 import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.StoreStatistics;
-import io.raftkv.application.edge.Entrance;
+import io.raftkv.application.edge.AdmissionControl;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.port.RateLimiter;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.service.LogSnapshots;
 import io.raftkv.domain.state.Retention;
-import io.raftkv.testkit.LiveStore;
 import io.raftkv.testkit.ScriptedCluster;
 import io.raftkv.testkit.ScriptedLog;
+import io.raftkv.testkit.TestStore;
 import io.raftkv.testkit.access.AccessUseCases;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,8 +36,8 @@ final class ServedEtcd implements AutoCloseable {
   static final int REQUEST_MEMORY_BYTES = 16 << 20;
 
   final ScriptedCluster cluster = new ScriptedCluster();
-  final AnswerBudget answers;
-  final LiveStore live;
+  final ResponseBudget answers;
+  final TestStore live;
   final ScriptedLog log;
 
   /** Makes the state fresh for linearizable reads. */
@@ -61,17 +61,17 @@ final class ServedEtcd implements AutoCloseable {
    * @param locked whether callers need credentials
    */
   ServedEtcd(boolean locked, @Nullable GrpcTls tls) throws IOException {
-    this(locked, tls, new AnswerBudget(64 << 20, 256 << 20), new Retention(1_000, 1 << 26));
+    this(locked, tls, new ResponseBudget(64 << 20, 256 << 20), new Retention(1_000, 1 << 26));
   }
 
   /** Starts an endpoint with this memory for answers and for history. */
-  ServedEtcd(boolean locked, @Nullable GrpcTls tls, AnswerBudget answers, Retention retention)
+  ServedEtcd(boolean locked, @Nullable GrpcTls tls, ResponseBudget answers, Retention retention)
       throws IOException {
     this.answers = answers;
     InstantSource clock = InstantSource.system();
     AtomicReference<ScriptedLog> made = new AtomicReference<>();
     live =
-        new LiveStore(
+        new TestStore(
             state -> {
               ScriptedLog scripted = new ScriptedLog(state);
               made.set(scripted);
@@ -87,7 +87,7 @@ final class ServedEtcd implements AutoCloseable {
     AccessUseCases access = live.access(locked);
     useCases =
         new UseCases(
-            new Entrance(access.access(), RateLimiter.NONE),
+            new AdmissionControl(access.access(), RateLimiter.NONE),
             access.sessions(),
             access.accounts(),
             access.roles(),
@@ -113,7 +113,7 @@ final class ServedEtcd implements AutoCloseable {
             .build();
   }
 
-  private final class Node implements NodeInspection {
+  private final class Node implements NodeStatusProvider {
     @Override
     public NodeStatus status() {
       return new NodeStatus("standalone", "standalone", null, null);

@@ -69,7 +69,7 @@ final class ServicesTest {
             ElectionGrpc.getServiceDescriptor())) {
       for (MethodDescriptor<?, ?> method : service.getMethods()) {
         String name = method.getFullMethodName();
-        assertTrue(Rules.isOpen(name) || Rules.action(name) != null, name);
+        assertTrue(EtcdMethodRules.isOpen(name) || EtcdMethodRules.action(name) != null, name);
       }
     }
   }

@@ -100,7 +100,7 @@ final class WatchTest {
         started.caughtUp = CompletableFuture.completedFuture(why);
         Status status = endOfStream(started);
         assertEquals(Status.Code.UNAVAILABLE, status.getCode());
-        assertNotEquals(Faults.NO_LEADER.getDescription(), status.getDescription());
+        assertNotEquals(EtcdErrors.NO_LEADER.getDescription(), status.getDescription());
       }
     }
   }
@@ -195,7 +195,7 @@ final class WatchTest {
     create(WatchCreateRequest.newBuilder().setKey(bytes("b")).setRangeEnd(bytes("a")));
     WatchResponse refused = next();
     assertEquals("mvcc: watcher range is empty", refused.getCancelReason());
-    assertEquals(WatchStream.NO_WATCH, refused.getWatchId());
+    assertEquals(EtcdWatchStream.NO_WATCH, refused.getWatchId());
     create(WatchCreateRequest.newBuilder().setKey(bytes("a")));
     assertEquals(0, next().getWatchId());
   }
@@ -233,7 +233,7 @@ final class WatchTest {
     put("c");
     askProgress();
     WatchResponse progress = next();
-    assertEquals(WatchStream.NO_WATCH, progress.getWatchId());
+    assertEquals(EtcdWatchStream.NO_WATCH, progress.getWatchId());
     assertEquals(2, progress.getHeader().getRevision());
     put("a");
     assertEquals("PUT a", events(next()), "no second progress came");
@@ -260,7 +260,7 @@ final class WatchTest {
     put("a");
     put("a");
     WatchResponse progress = next();
-    assertEquals(WatchStream.NO_WATCH, progress.getWatchId());
+    assertEquals(EtcdWatchStream.NO_WATCH, progress.getWatchId());
     assertEquals(3, progress.getHeader().getRevision(), "the revision that the client knows");
     put("a");
     assertEquals("PUT a", events(next()));

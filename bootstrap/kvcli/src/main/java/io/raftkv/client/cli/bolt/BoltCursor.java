@@ -11,7 +11,7 @@ public final class BoltCursor {
   /** More levels than any tree has, so that a damaged file cannot lead in circles. */
   private static final int LEVELS_MAX = 64;
 
-  private final BoltFile file;
+  private final BoltReader file;
   private final Deque<Level> levels = new ArrayDeque<>();
 
   /**
@@ -34,7 +34,7 @@ public final class BoltCursor {
     }
   }
 
-  BoltCursor(BoltFile file, Page root) {
+  BoltCursor(BoltReader file, Page root) {
     this.file = file;
     levels.push(new Level(root));
   }

@@ -1,0 +1,46 @@
+package io.raftkv.client;
+
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/** A helper of the blocking methods, which waits for the result of a call. */
+final class Blocking {
+  private Blocking() {}
+
+  /**
+   * Returns the result of the call.
+   *
+   * @throws RaftKvException if the call fails, or if the thread is interrupted, which gives up the
+   *     call
+   */
+  static <T extends @Nullable Object> T of(CompletableFuture<T> future) {
+    try {
+      return future.get();
+    } catch (InterruptedException e) {
+      if (future instanceof RetriedCall<?, ?, ?> call) {
+        call.abandon(RaftKvException.INTERRUPTED, "the thread that waited was interrupted");
+      }
+      try {
+        return future.get(); // the call has ended: given up, or just before
+      } catch (ExecutionException failed) {
+        throw unwrapped(failed);
+      } catch (InterruptedException again) {
+        throw new IllegalStateException("a call was given up but did not end", again);
+      } finally {
+        Thread.currentThread().interrupt();
+      }
+    } catch (ExecutionException failed) {
+      throw unwrapped(failed);
+    } catch (CancellationException cancelled) {
+      throw new IllegalStateException("a blocking call was cancelled", cancelled);
+    }
+  }
+
+  private static RuntimeException unwrapped(ExecutionException failed) {
+    return failed.getCause() instanceof RaftKvException fault
+        ? fault.withCallerStack()
+        : new IllegalStateException("a call failed with an unexpected exception", failed);
+  }
+}

@@ -1,0 +1,51 @@
+package io.raftkv.client;
+
+import io.grpc.MethodDescriptor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The reports of one call to the client's observer, whose faults never reach the call. */
+final class CallObservation {
+  private static final CallObservation NONE = new CallObservation();
+
+  private volatile ClientObserver.@Nullable Call call;
+
+  private CallObservation() {}
+
+  /** Reports the start of a call. */
+  static CallObservation start(ClientSettings settings, MethodDescriptor<?, ?> method) {
+    ClientObserver observer = settings.observer();
+    if (observer == null) {
+      return NONE;
+    }
+    CallObservation started = new CallObservation();
+    tell(observer, given -> started.call = given.started(method.getFullMethodName()));
+    return started;
+  }
+
+  /** Passes an event to a receiver, if there is one. */
+  static <T> void tell(@Nullable T receiver, Consumer<T> event) {
+    if (receiver == null) {
+      return;
+    }
+    try {
+      event.accept(receiver);
+    } catch (RuntimeException fault) {
+      System.getLogger(ClientObserver.class.getName())
+          .log(System.Logger.Level.WARNING, "the observer of a RaftKV client failed", fault);
+    }
+  }
+
+  void retried(String code) {
+    tell(call, observed -> observed.retried(code));
+  }
+
+  /** Reports the end of the call, which succeeded if there is no fault. */
+  void ended(@Nullable RaftKvException fault) {
+    tell(call, fault == null ? ClientObserver.Call::succeeded : observed -> observed.failed(fault));
+  }
+
+  void cancelled() {
+    tell(call, ClientObserver.Call::cancelled);
+  }
+}

@@ -1,0 +1,39 @@
+package io.raftkv.client;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.List;
+
+/** The last faults of a call's attempts. Not thread-safe. */
+final class FailureHistory {
+  private static final int KEPT = 16;
+
+  private final Deque<AttemptFailure> faults = new ArrayDeque<>();
+
+  /**
+   * Adds a fault, and returns the fault that best explains the failure: the previous one of the
+   * endpoint, if time ran out before the attempt was sent.
+   */
+  AttemptFailure add(AttemptFailure fault) {
+    if (fault.hasExpiredUnsent()) {
+      Iterator<AttemptFailure> latestFirst = faults.descendingIterator();
+      while (latestFirst.hasNext()) {
+        AttemptFailure before = latestFirst.next();
+        if (before.endpoint().equals(fault.endpoint())) {
+          return before;
+        }
+      }
+    }
+    if (faults.size() == KEPT) {
+      faults.removeFirst();
+    }
+    faults.addLast(fault);
+    return fault;
+  }
+
+  /** Returns the faults, the latest last. */
+  List<AttemptFailure> all() {
+    return List.copyOf(faults);
+  }
+}

@@ -1,0 +1,28 @@
+package io.raftkv.adapters.grpc;
+
+import io.grpc.Status;
+import io.raftkv.application.trace.RequestTrace;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import org.apache.logging.log4j.CloseableThreadContext;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/** Answers and logs calls that fail because of an error in the server. */
+public final class InternalErrors {
+  private static final Logger LOG = LogManager.getLogger(InternalErrors.class);
+
+  private InternalErrors() {}
+
+  /** Logs the exception, and returns a status that reveals nothing about it. */
+  public static Status statusOf(Throwable fault) {
+    Throwable cause =
+        fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+    RequestTrace trace = MetricsInterceptor.TRACE.get();
+    try (var _ = CloseableThreadContext.putAll(trace == null ? Map.of() : trace.fields())) {
+      LOG.error("a call failed", cause);
+    }
+    return Status.INTERNAL.withDescription(
+        "the server failed; its log has more under this call's x-request-id");
+  }
+}

@@ -1,0 +1,166 @@
+package io.raftkv.adapters.http.call;
+
+import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Credentials;
+import io.raftkv.application.edge.Admission;
+import io.raftkv.application.edge.AdmissionControl;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.application.problem.Remedy;
+import io.raftkv.domain.access.Action;
+import io.undertow.util.HeaderValues;
+import io.undertow.util.Headers;
+import io.undertow.util.HttpString;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes HTTP requests through the {@link AdmissionControl}, before their key and body are read.
+ * Reads the credentials, and translates the entrance's answers. Thread-safe.
+ */
+public final class AuthHandler {
+  private static final HttpString API_KEY = new HttpString("X-API-Key");
+  private static final String CLUSTER_TOKEN_NAME = "X-Cluster-Token";
+  private static final HttpString CLUSTER_TOKEN = new HttpString(CLUSTER_TOKEN_NAME);
+
+  private final AdmissionControl entrance;
+  private final AdmissionControl unlimited;
+
+  AuthHandler(AdmissionControl entrance) {
+    this.entrance = entrance;
+    this.unlimited = entrance.unlimited();
+  }
+
+  /** Returns whether this node has accounts now. */
+  boolean hasAccounts() {
+    return entrance.hasAccounts();
+  }
+
+  /** Returns whether this node checks credentials now. */
+  boolean checksCredentials() {
+    return entrance.checksCredentials();
+  }
+
+  /**
+   * Lets the call in if the rule allows that, and continues with it.
+   *
+   * <p>If the identification of the caller takes time, this method returns and the call continues
+   * later.
+   *
+   * @throws RequestException 401, 403, 429, or 503 if the caller cannot be identified now; if the
+   *     call continues later, it answers with the error itself
+   */
+  void pass(HttpCall call, Rule rule, Runnable next) {
+    AdmissionControl used = call.route().isForMonitoring() ? unlimited : entrance;
+    Action action = rule.action();
+    if (action == null) {
+      Problem excess = used.count(call.origin());
+      if (excess != null) {
+        throw RequestException.of(excess);
+      }
+      next.run();
+      return;
+    }
+    Admission newcomer = rule == Rule.JOIN ? newcomer(used, call, action) : null;
+    settle(
+        call,
+        newcomer == null
+            ? used.admit(credentials(call), call.origin(), action, call.name())
+            : newcomer,
+        next);
+  }
+
+  /**
+   * Continues with a call whose body has arrived. If the body arrived later than the head, the
+   * caller's rights are checked again first.
+   *
+   * @param admission null if the route is open to all
+   * @throws RequestException as {@link #pass} does
+   */
+  static void confirm(
+      HttpCall call, Admission.@Nullable Granted admission, boolean bodyWasAwaited, Runnable next) {
+    if (admission == null || !bodyWasAwaited) {
+      next.run();
+    } else {
+      settle(call, admission.confirm(), next);
+    }
+  }
+
+  private static void settle(HttpCall call, Admission admission, Runnable next) {
+    switch (admission) {
+      case Admission.Granted granted -> {
+        call.admit(granted);
+        next.run();
+      }
+      case Admission.Refused(Problem why) -> throw fault(call, why);
+      case Admission.Later(var reply, var answer) ->
+          call.await(reply, settled -> settle(call, answer.apply(settled), next));
+    }
+  }
+
+  private static RequestException fault(HttpCall call, Problem why) {
+    Route.Entry entry = call.route().entry(call.exchange().getRequestMethod());
+    return why.remedy() == Remedy.AUTHENTICATE && entry != null && entry.rule() == Rule.JOIN
+        ? unknownNewcomer(why.message(), call.options().clusterToken() != null)
+        : RequestException.of(why);
+  }
+
+  /** Returns the credentials that the request carries. */
+  public static Credentials credentials(HttpCall call) {
+    HeaderValues keys = call.requestHeaders().get(API_KEY);
+    if (keys != null) {
+      return keys.size() == 1
+          ? new Credentials.ApiKey(keys.getFirst())
+          : new Credentials.Unreadable();
+    }
+    HeaderValues given = call.requestHeaders().get(Headers.AUTHORIZATION);
+    if (given == null) {
+      String name = ClientCertificate.nameOf(call.exchange().getConnection());
+      return name == null ? Credentials.NONE : new Credentials.Certificate(name);
+    }
+    return Credentials.authorization(given.size() == 1 ? given.getFirst() : null);
+  }
+
+  /**
+   * Judges a node that wants to join by the cluster's token. Returns null if other credentials may
+   * count.
+   */
+  private static @Nullable Admission newcomer(
+      AdmissionControl entrance, HttpCall call, Action action) {
+    HeaderValues given = call.requestHeaders().get(CLUSTER_TOKEN);
+    String clusterToken = call.options().clusterToken();
+    if (clusterToken == null || (given == null && entrance.checksCredentials())) {
+      return null;
+    }
+    String text = given == null || given.size() != 1 ? "" : given.getFirst();
+    // Undertow makes one character of each byte of a header.
+    byte[] sent = text.getBytes(StandardCharsets.ISO_8859_1);
+    return MessageDigest.isEqual(clusterToken.getBytes(StandardCharsets.UTF_8), sent)
+        ? entrance.admit(new Caller.Peer(call.origin()), action, call.name())
+        : entrance.refuse(
+            new Problem(
+                Problem.Kind.UNAUTHENTICATED,
+                "unauthenticated",
+                "a node joins this cluster by its token: send the raft.cluster_token of its members"
+                    + " in the header "
+                    + CLUSTER_TOKEN_NAME),
+            call.origin(),
+            action,
+            call.name());
+  }
+
+  /**
+   * Returns the error for a join request without valid credentials.
+   *
+   * @param byToken whether the cluster has a token, which replaces other credentials
+   */
+  private static RequestException unknownNewcomer(String reason, boolean byToken) {
+    String what =
+        byToken
+            ? "; give the node the raft.cluster_token of the members, or"
+            : "; give the members and the node a raft.cluster_token, or";
+    return new RequestException(
+        401, "unauthenticated", reason + what + " have an admin POST /cluster/join");
+  }
+}

@@ -1,0 +1,103 @@
+package io.raftkv.adapters.http.call;
+
+import io.undertow.connector.PooledByteBuffer;
+import io.undertow.server.HttpServerExchange;
+import io.undertow.server.protocol.http.HttpServerConnection;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.xnio.IoUtils;
+import org.xnio.conduits.StreamSourceConduit;
+
+/**
+ * Notices that a client closes its connection while it waits for a response. Undertow reads nothing
+ * meanwhile, so it would notice only when it sends the response. For the I/O thread only.
+ */
+public final class DisconnectWatcher {
+  private final HttpServerExchange exchange;
+  private final Runnable gone;
+  private boolean watches;
+  private boolean over;
+
+  private DisconnectWatcher(HttpServerExchange exchange, Runnable gone) {
+    this.exchange = exchange;
+    this.gone = gone;
+  }
+
+  /**
+   * Continues with the reply on the I/O thread, unless the client closes the connection before.
+   *
+   * @param gone run on the I/O thread if the client does so
+   */
+  public static <T> void await(
+      HttpCall call, CompletableFuture<T> future, Runnable gone, Consumer<T> then) {
+    HttpServerExchange exchange = call.exchange();
+    DisconnectWatcher departure = new DisconnectWatcher(exchange, gone);
+    exchange.getIoThread().execute(departure::begin);
+    call.await(
+        future,
+        reply -> {
+          departure.end();
+          if (!exchange.isComplete()) {
+            then.accept(reply);
+          }
+        });
+  }
+
+  /** Begins to read from the connection, unless the response is under way already. */
+  private void begin() {
+    if (!over
+        && exchange.getConnection() instanceof HttpServerConnection connection
+        && connection.getExtraBytes() == null
+        && exchange.isRequestComplete()) {
+      watches = true;
+      connection.getChannel().getSourceChannel().setReadListener(_ -> read(connection));
+      connection.getOriginalSourceConduit().resumeReads();
+    }
+  }
+
+  private void read(HttpServerConnection connection) {
+    if (over) {
+      return;
+    }
+    PooledByteBuffer pooled = connection.getByteBufferPool().allocate();
+    boolean isKept = false;
+    try {
+      ByteBuffer bytes = pooled.getBuffer();
+      int count = connection.getOriginalSourceConduit().read(bytes);
+      if (count > 0) { // the next request; from now on, a departure is not noticed
+        bytes.flip();
+        connection.setExtraBytes(pooled);
+        isKept = true;
+        end();
+      } else if (count < 0) {
+        leave();
+      }
+    } catch (IOException reset) {
+      leave();
+    } finally {
+      if (!isKept) {
+        pooled.close();
+      }
+    }
+  }
+
+  private void leave() {
+    end();
+    gone.run();
+    IoUtils.safeClose(exchange.getConnection());
+    exchange.endExchange();
+  }
+
+  /** Stops reading, so that Undertow can read the next request. */
+  private void end() {
+    over = true;
+    if (watches) {
+      watches = false;
+      StreamSourceConduit source =
+          ((HttpServerConnection) exchange.getConnection()).getOriginalSourceConduit();
+      source.suspendReads();
+    }
+  }
+}

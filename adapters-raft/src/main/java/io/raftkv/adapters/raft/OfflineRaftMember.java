@@ -1,0 +1,174 @@
+package io.raftkv.adapters.raft;
+
+import io.raftkv.adapters.raft.log.BatchReader;
+import io.raftkv.adapters.raft.log.FlushMark;
+import io.raftkv.adapters.raft.log.LogRewrite;
+import io.raftkv.adapters.raft.log.LogScan;
+import io.raftkv.adapters.raft.log.VoteFile;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.member.MemberFile;
+import io.raftkv.application.port.BatchCipher;
+import io.raftkv.application.port.BatchCodec;
+import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.OfflineMember;
+import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.domain.command.LogEntry;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A stopped node of a cluster, whose log was written by Ratis. */
+public final class OfflineRaftMember implements OfflineMember {
+  private static final String ASIDE = ".before-recovery";
+
+  private final MemberFile file;
+  private final Path raftFolder;
+  private final BatchCodec codec;
+  private final BatchCipher cipher;
+
+  /**
+   * Creates a view of these files, which need not exist.
+   *
+   * @param memberFile the file that stores the node's identity
+   * @param raftFolder the folder that the node has as {@code raft.raft_dir}
+   */
+  public OfflineRaftMember(Path memberFile, Path raftFolder, BatchCodec codec, BatchCipher cipher) {
+    this.file = new MemberFile(memberFile);
+    this.raftFolder = raftFolder;
+    this.codec = codec;
+    this.cipher = cipher;
+  }
+
+  @Override
+  public @Nullable Identity identity() throws IOException, NewerFormatException {
+    Member member = file.read();
+    return member == null
+        ? null
+        : new Identity(member.nodeId(), member.clusterId().toString(), member.removed());
+  }
+
+  private Member member() throws IOException {
+    try {
+      Member member = file.read();
+      if (member == null) {
+        throw new IOException(file.path() + " is missing");
+      }
+      return member;
+    } catch (UnreadableBytesException e) {
+      throw new IOException(e.getMessage(), e); // written since identity() read it
+    }
+  }
+
+  private Path group(Member member) {
+    return raftFolder.resolve(member.clusterId().toString());
+  }
+
+  private Path aside(Member member) {
+    return raftFolder.resolve(member.clusterId() + ASIDE);
+  }
+
+  private static Path log(Path group) {
+    return group.resolve("current");
+  }
+
+  /** Returns the folder of the log, also if a recovery has moved it aside. */
+  private Path presentLog(Member member) {
+    Path moved = log(aside(member));
+    return Files.exists(moved) ? moved : log(group(member));
+  }
+
+  @Override
+  public List<String> rewriteLog() throws IOException, UnreadableBytesException {
+    Member member = file.read();
+    if (member == null) {
+      return List.of();
+    }
+    Path folder = presentLog(member);
+    if (Files.isDirectory(folder)) {
+      return new LogRewrite(folder, cipher).run();
+    }
+    return member.pending() ? List.of() : List.of("the log of this node is missing in " + folder);
+  }
+
+  @Override
+  public Log read(long after, Consumer<LogEntry> batches)
+      throws IOException, UnreadableBytesException {
+    Member member = member();
+    Path folder = presentLog(member);
+    if (!Files.isDirectory(folder)) {
+      return new Log.Missing(folder.toString());
+    }
+    long acknowledged = FlushMark.acknowledged(folder);
+    BatchReader reader = new BatchReader(codec, cipher, after, batches);
+    return switch (reader.read(folder)) {
+      case LogScan.Result.Damaged(String what) -> new Log.Damaged(what);
+      case LogScan.Result.Sound(long first, long last, long term) ->
+          new Log.Sound(folder.toString(), first, last, term, null, acknowledged);
+      case LogScan.Result.Torn(long first, long last, long term, Path segment, long length) ->
+          new Log.Sound(
+              folder.toString(),
+              first,
+              last,
+              term,
+              new Torn(segment.toString(), length, Files.size(segment) - length),
+              acknowledged);
+    };
+  }
+
+  @Override
+  public @Nullable String objection() throws IOException {
+    Member member = member();
+    Path log = log(group(member));
+    VoteFile vote = new VoteFile(log);
+    if (member.removed()) {
+      return "this node was removed from its cluster, and stays out";
+    }
+    if (Files.exists(log(aside(member)))) {
+      return "the log was moved to "
+          + aside(member)
+          + " by a recovery that was interrupted; run raftkv recover --force-new-cluster again";
+    }
+    if (!vote.exists()) {
+      return member.pending() ? null : "the log of this node is missing in " + log;
+    }
+    return vote.objection(
+        switch (new LogScan(log).run()) {
+          case LogScan.Result.Sound sound -> sound.lastTerm();
+          case LogScan.Result.Torn torn -> torn.lastTerm();
+          case LogScan.Result.Damaged _ -> 0; // read() reports the damage
+        });
+  }
+
+  @Override
+  public String setLogAside() throws IOException {
+    Member member = member();
+    if (!Files.exists(log(aside(member)))) {
+      Files.move(group(member), aside(member), StandardCopyOption.ATOMIC_MOVE);
+      sync(raftFolder);
+    }
+    return aside(member).toString();
+  }
+
+  @Override
+  public String setIdentityAside() throws IOException {
+    Path path = file.path();
+    Path folder = Objects.requireNonNull(path.toAbsolutePath().getParent(), "a file has a folder");
+    Path aside = path.resolveSibling(path.getFileName() + ASIDE + "-" + member().clusterId());
+    Files.move(path, aside, StandardCopyOption.ATOMIC_MOVE);
+    sync(folder);
+    return aside.toString();
+  }
+
+  private static void sync(Path folder) throws IOException {
+    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package io.raftkv.adapters.raft;
+
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.peer.PeerStatus;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.Replication.Participation;
+
+/** Tells how this node takes part in a group, for its health. Safe for any thread. */
+final class ParticipationView {
+  private final LocalIdentity identity;
+  private final JoinState joining;
+  private final ServingState serving;
+  private final CurrentReplica current;
+  private final PeerStatusTable reports;
+  private final DivergenceDetector comparison;
+  private final ClusterClock clocks;
+
+  ParticipationView(
+      LocalIdentity identity,
+      JoinState joining,
+      ServingState serving,
+      CurrentReplica current,
+      PeerStatusTable reports,
+      DivergenceDetector comparison,
+      ClusterClock clocks) {
+    this.identity = identity;
+    this.joining = joining;
+    this.serving = serving;
+    this.current = current;
+    this.reports = reports;
+    this.comparison = comparison;
+    this.clocks = clocks;
+  }
+
+  Participation now() {
+    Refusal refusal = serving.refusal();
+    ServingState.UnavailableReason obstacle = serving.obstacle();
+    Replica replica = current.get();
+    return new Participation(
+        refusal == null && joining.mode() instanceof StartMode.Join && !identity.hasJoined(),
+        obstacle == null ? null : obstacle.reason(),
+        obstacle != null && obstacle.restart(),
+        refusal == null && identity.hasJoined() && (replica == null || !replica.isOpen()),
+        leaderCommitIndex(),
+        comparison.mismatches(),
+        clocks.aheadMillis(),
+        reports.directions().cannotCallLeader());
+  }
+
+  private long leaderCommitIndex() {
+    ReplicaInfo info = current.info();
+    String leader = info == null ? null : info.leaderId();
+    PeerStatus report = leader == null ? null : reports.recent(leader, StatusGossip.RECENT);
+    return report == null ? 0 : Math.max(0, report.commitIndex());
+  }
+}

@@ -1,0 +1,320 @@
+package io.raftkv.adapters.raft;
+
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.peer.PeerMessage;
+import io.raftkv.adapters.raft.peer.PeerUnreachableException;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.adapters.raft.replica.Submitted;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.AppendReply;
+import io.raftkv.application.port.BatchCodec;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.domain.command.CommandBatch;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.IntSupplier;
+import org.apache.logging.log4j.CloseableThreadContext;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends batches to the cluster's log. The leader appends a batch to its own replica. Any other
+ * node sends the batch to the leader in one call.
+ *
+ * <p>A batch waits while there is no leader. It is sent again only if it is certain that it was not
+ * applied and never will be. Otherwise its outcome is reported as unknown. A follower answers as
+ * soon as the leader has applied the batch, and may apply it later itself. Safe for any thread.
+ */
+final class ProposalRouter {
+  private static final Logger LOG = LogManager.getLogger(ProposalRouter.class);
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
+  private final LocalIdentity identity;
+  private final ServingState serving;
+  private final CurrentReplica current;
+  private final PeerCalls peers;
+  private final BatchCodec codec;
+  private final RaftThreads threads;
+  private final RaftObserver observer;
+  private final InstantSource clock;
+  private final Duration patience;
+  private final int entryBytesMax;
+  private volatile IntSupplier formatInUse = () -> BatchCodec.OLDEST_FORMAT;
+
+  ProposalRouter(
+      LocalIdentity identity,
+      ServingState serving,
+      CurrentReplica current,
+      PeerCalls peers,
+      BatchCodec codec,
+      RaftThreads threads,
+      RaftObserver observer,
+      InstantSource clock,
+      Duration patience,
+      int entryBytesMax) {
+    this.identity = identity;
+    this.serving = serving;
+    this.current = current;
+    this.peers = peers;
+    this.codec = codec;
+    this.threads = threads;
+    this.observer = observer;
+    this.clock = clock;
+    this.patience = patience;
+    this.entryBytesMax = entryBytesMax;
+  }
+
+  /** Sets the format up to which no batch is held back, whatever the members report. */
+  void neverHoldBack(IntSupplier format) {
+    formatInUse = format;
+  }
+
+  /**
+   * Appends the batch.
+   *
+   * @param traces the traces of requests in the batch; sent to the leader if that is another node
+   */
+  CompletableFuture<AppendReply> append(CommandBatch batch, List<RequestTrace> traces) {
+    ByteBuffer encoded = codec.encode(batch);
+    if (encoded.remaining() > entryBytesMax) {
+      return CompletableFuture.completedFuture(new AppendReply.Refused(Refusal.TOO_LARGE));
+    }
+    Attempt attempt = new Attempt(batch, encoded, traces);
+    attempt.run();
+    return attempt.reply;
+  }
+
+  private final class Attempt {
+    private final CommandBatch batch;
+    private final ByteBuffer encoded;
+    private final long sinceNanos = System.nanoTime();
+    private final CompletableFuture<AppendReply> reply = new CompletableFuture<>();
+    private final List<RequestTrace> traces;
+
+    Attempt(CommandBatch batch, ByteBuffer encoded, List<RequestTrace> traces) {
+      this.batch = batch;
+      this.encoded = encoded;
+      this.traces = traces;
+    }
+
+    void run() {
+      guarded(this::send);
+    }
+
+    /**
+     * Runs one step of the attempt. The write, and its place in the group commit, wait for the
+     * reply. So a fault in any step must complete the reply.
+     */
+    private void guarded(Runnable step) {
+      try {
+        step.run();
+      } catch (RuntimeException fault) {
+        LOG.error(
+            "a write was interrupted by a fault of this program, and its outcome is"
+                + " unknown; please report the fault",
+            fault);
+        reply.complete(new AppendReply.Unknown("a fault of this node, see its log: " + fault));
+      }
+    }
+
+    private void send() {
+      Refusal refusal = serving.refusal();
+      if (refusal != null) {
+        reply.complete(new AppendReply.Refused(refusal));
+        return;
+      }
+      ReplicaInfo info = current.info();
+      Replica replica = current.get();
+      if (info == null || replica == null) {
+        retryLater();
+      } else if (info.leads() && isTooNewForMembers(encoded)) {
+        reply.complete(new AppendReply.Refused(Refusal.UPGRADING));
+      } else if (info.leads()) {
+        var _ =
+            submit(replica, batch, encoded.duplicate())
+                .whenComplete(
+                    (submitted, fault) -> guarded(() -> handleSubmitted(submitted, fault)));
+      } else {
+        String leader = info.leaderId() == null ? null : info.members().address(info.leaderId());
+        if (leader == null) {
+          retryLater();
+        } else {
+          forward(leader);
+        }
+      }
+    }
+
+    private void handleSubmitted(@Nullable Submitted submitted, @Nullable Throwable fault) {
+      switch (submitted) {
+        case null -> reply.completeExceptionally(fault == null ? new AssertionError() : fault);
+        case Submitted.Applied(long index, var outcomes) ->
+            reply.complete(new AppendReply.Applied(index, outcomes));
+        case Submitted.NotLeader _ -> retryLater();
+        case Submitted.Overloaded _ -> reply.complete(new AppendReply.Refused(Refusal.OVERLOADED));
+        case Submitted.Unknown(String reason) -> reply.complete(new AppendReply.Unknown(reason));
+      }
+    }
+
+    private void forward(String leader) {
+      UUID clusterId = identity.clusterId();
+      if (clusterId == null) {
+        retryLater();
+        return;
+      }
+      long began = System.nanoTime();
+      PeerMessage request =
+          new PeerMessage.Forward(clusterId, traces, new PeerMessage.Bytes(encoded.duplicate()));
+      var _ =
+          peers
+              .call(leader, request, timeLeft())
+              .whenComplete(
+                  (answer, fault) ->
+                      guarded(
+                          () -> {
+                            observer.forwarded(System.nanoTime() - began);
+                            if (answer == null) {
+                              handleFailure(fault);
+                            } else {
+                              handleAnswer(answer);
+                            }
+                          }));
+    }
+
+    private void handleAnswer(PeerMessage answer) {
+      switch (answer) {
+        case PeerMessage.ForwardApplied(long index, PeerMessage.Bytes outcomes) -> {
+          try {
+            reply.complete(new AppendReply.Applied(index, codec.decodeOutcomes(outcomes.buffer())));
+          } catch (MalformedBytesException e) {
+            reply.complete(new AppendReply.Unknown("the leader's answer cannot be read: " + e));
+          }
+        }
+        case PeerMessage.Refused(Refusal why) -> reply.complete(new AppendReply.Refused(why));
+        case PeerMessage.Unknown(String reason) -> reply.complete(new AppendReply.Unknown(reason));
+        case PeerMessage.NotLeader _ -> retryLater();
+        default -> reply.complete(new AppendReply.Unknown("the leader gave an unexpected answer"));
+      }
+    }
+
+    private void handleFailure(@Nullable Throwable fault) {
+      Throwable why =
+          fault instanceof CompletionException && fault.getCause() != null
+              ? fault.getCause()
+              : fault;
+      if (why instanceof PeerUnreachableException unreachable && !unreachable.wasSent()) {
+        retryLater();
+      } else {
+        reply.complete(
+            new AppendReply.Unknown(
+                why == null ? "the leader gave no answer" : String.valueOf(why.getMessage())));
+      }
+    }
+
+    private Duration timeLeft() {
+      Duration left = patience.minusNanos(System.nanoTime() - sinceNanos);
+      return left.isNegative() ? PAUSE : left;
+    }
+
+    /** Tries again after a pause: no node has taken the batch, and a leader may appear soon. */
+    private void retryLater() {
+      if (System.nanoTime() - sinceNanos >= patience.toNanos()) {
+        reply.complete(new AppendReply.Refused(Refusal.NO_LEADER));
+      } else {
+        threads.after(PAUSE, this::run);
+      }
+    }
+  }
+
+  /**
+   * Appends the batch to the log of this node, which leads. The batch gets the leader's time if its
+   * own is ahead, or far behind.
+   */
+  private CompletableFuture<Submitted> submit(
+      Replica replica, CommandBatch batch, ByteBuffer encoded) {
+    CommandBatch admitted = batch.withLeaderTime(clock.millis());
+    return replica.submit(
+        admitted,
+        admitted.proposedAtMillis() == batch.proposedAtMillis() ? encoded : codec.encode(admitted));
+  }
+
+  /** Returns whether some member could not apply the batch, and would have to leave the cluster. */
+  private boolean isTooNewForMembers(ByteBuffer encoded) {
+    int format = codec.formatOf(encoded);
+    return format > formatInUse.getAsInt()
+        && format > identity.commonFormat(current.members().voters());
+  }
+
+  /**
+   * Appends a batch that a follower has forwarded.
+   *
+   * @param traces the traces of requests in the batch; the log gets a debug line for each
+   */
+  CompletableFuture<PeerMessage> appendForwarded(ByteBuffer encoded, List<RequestTrace> traces) {
+    Refusal refusal = serving.refusal();
+    Replica replica = current.get();
+    if (refusal != null || replica == null) {
+      return CompletableFuture.completedFuture(new PeerMessage.NotLeader());
+    }
+    if (encoded.remaining() > entryBytesMax) {
+      return CompletableFuture.completedFuture(new PeerMessage.Refused(Refusal.TOO_LARGE));
+    }
+    if (isTooNewForMembers(encoded)) {
+      return CompletableFuture.completedFuture(new PeerMessage.Refused(Refusal.UPGRADING));
+    }
+    CommandBatch batch;
+    try {
+      batch = codec.decode(encoded.duplicate());
+    } catch (MalformedBytesException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    long began = System.nanoTime();
+    return submit(replica, batch, encoded)
+        .thenApply(
+            submitted -> {
+              if (!traces.isEmpty() && LOG.isDebugEnabled()) {
+                logForwarded(traces, submitted, System.nanoTime() - began);
+              }
+              return answer(submitted);
+            });
+  }
+
+  private static void logForwarded(List<RequestTrace> traces, Submitted submitted, long nanos) {
+    String outcome =
+        switch (submitted) {
+          case Submitted.Applied applied -> "applied as entry " + applied.index();
+          case Submitted.NotLeader _ -> "not taken, since this node does not lead";
+          case Submitted.Overloaded _ -> "not taken, since too much is under way";
+          case Submitted.Unknown(String reason) -> "unknown outcome: " + reason;
+        };
+    for (RequestTrace trace : traces) {
+      try (var _ = CloseableThreadContext.putAll(trace.fields())) {
+        LOG.debug(
+            "write of request {} came by another node: {} in {} ms",
+            trace.requestId(),
+            outcome,
+            String.format(Locale.ROOT, "%.3f", nanos / 1e6));
+      }
+    }
+  }
+
+  private PeerMessage answer(Submitted submitted) {
+    return switch (submitted) {
+      case Submitted.Applied(long index, var outcomes) ->
+          new PeerMessage.ForwardApplied(
+              index, new PeerMessage.Bytes(codec.encodeOutcomes(outcomes)));
+      case Submitted.NotLeader _ -> new PeerMessage.NotLeader();
+      case Submitted.Overloaded _ -> new PeerMessage.Refused(Refusal.OVERLOADED);
+      case Submitted.Unknown(String reason) -> new PeerMessage.Unknown(reason);
+    };
+  }
+}

@@ -1,0 +1,75 @@
+package io.raftkv.adapters.raft;
+
+import io.raftkv.adapters.raft.log.LogSize;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.peer.PeerStatus;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import java.io.IOException;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/** Tells the observer what no event does: the size of the log, and how far followers lag. */
+final class RaftMetricsPoller {
+  private static final Logger LOG = LogManager.getLogger(RaftMetricsPoller.class);
+
+  private final LocalIdentity identity;
+  private final CurrentReplica current;
+  private final RaftOptions options;
+  private final PeerStatusTable reports;
+  private final RaftObserver observer;
+
+  RaftMetricsPoller(
+      LocalIdentity identity,
+      CurrentReplica current,
+      RaftOptions options,
+      PeerStatusTable reports,
+      RaftObserver observer) {
+    this.identity = identity;
+    this.current = current;
+    this.options = options;
+    this.reports = reports;
+    this.observer = observer;
+  }
+
+  /** Reports how far the followers are behind. Called every second; does not block. */
+  void compareFollowers() {
+    observer.followersLag(lagByFollower());
+  }
+
+  private Map<String, Long> lagByFollower() {
+    Replica replica = current.get();
+    ReplicaInfo info = current.info();
+    if (replica == null || info == null || !info.leads()) {
+      return Map.of();
+    }
+    Map<String, Long> lagByFollower = new TreeMap<>();
+    replica
+        .followerIndexes()
+        .forEach(
+            (name, index) -> {
+              // A follower that was down before this node led is known by its own last report only.
+              PeerStatus last = reports.last(name);
+              long has = last == null ? index : Math.max(index, last.lastLogIndex());
+              lagByFollower.put(name, Math.max(0, info.lastIndex() - has));
+            });
+    return lagByFollower;
+  }
+
+  /** Reports the size of the log. Called every second; blocks while the disk does. */
+  void readLogSize() {
+    UUID clusterId = identity.clusterId();
+    if (clusterId == null) {
+      return;
+    }
+    try {
+      LogSize size = LogSize.of(options.logFolder(clusterId));
+      observer.logSize(size.segments(), size.bytes());
+    } catch (IOException e) {
+      LOG.debug("the size of the log cannot be read now", e);
+    }
+  }
+}

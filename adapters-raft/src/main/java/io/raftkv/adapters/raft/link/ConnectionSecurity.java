@@ -1,0 +1,15 @@
+package io.raftkv.adapters.raft.link;
+
+import javax.net.ssl.SSLEngine;
+
+/** Makes the encryption of connections between nodes. Safe for any thread. */
+public interface ConnectionSecurity {
+  /** Returns the engine for a connection to this node, which checks the node's certificate. */
+  SSLEngine toNode(String host, int port);
+
+  /** Returns the engine for a connection of another node, which must show a certificate. */
+  SSLEngine fromNode();
+
+  /** Returns whether connections without TLS are allowed, too, in both directions. */
+  boolean allowsPlain();
+}

@@ -1,0 +1,370 @@
+package io.raftkv.adapters.raft.link;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.SocketTimeoutException;
+import java.net.StandardSocketOptions;
+import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import javax.net.ssl.SSLEngine;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The questions of this node to one other node, over one connection. It is opened when it is first
+ * needed, and again after a failure. Safe for any thread.
+ */
+public final class PeerConnection implements AutoCloseable {
+  private static final Logger LOG = LogManager.getLogger(PeerConnection.class);
+
+  static final byte[] MAGIC = "RKVLINK1".getBytes(StandardCharsets.US_ASCII);
+
+  /**
+   * The timeout of an attempt to connect. Without it the system would repeat the attempt after ever
+   * longer pauses, of many seconds in the end. Nodes would wait for that even after the network
+   * works again.
+   */
+  private static final int CONNECT_MILLIS = 1_000;
+
+  private static final int GREETING_MILLIS = 5_000;
+
+  private final String address;
+  private final String host;
+  private final int port;
+  private final @Nullable ConnectionSecurity security;
+  private final PeerThreads threads;
+  private final AtomicLong ids = new AtomicLong();
+  private final AtomicBoolean callsPlain =
+      new AtomicBoolean(); // so that each change is logged once
+  private final Runnable upkeep = this::lookAfter;
+  private volatile @Nullable Connection connection;
+  private boolean closed; // guarded by this
+
+  /**
+   * Creates a link that is not connected yet.
+   *
+   * @param address the other node's {@code host:port}
+   * @param security the encryption; null for none
+   */
+  public PeerConnection(
+      String address, @Nullable ConnectionSecurity security, PeerThreads threads) {
+    this.address = address;
+    int colon = address.lastIndexOf(':');
+    host = address.substring(0, colon).replaceAll("[\\[\\]]", "");
+    port = Integer.parseInt(address.substring(colon + 1));
+    this.security = security;
+    this.threads = threads;
+    threads.add(upkeep);
+  }
+
+  /**
+   * Sends a question. Never waits for the network.
+   *
+   * @param deadline the time in which the answer must come
+   * @return the answer, on the thread that has read it. It fails with {@link
+   *     PeerConnectionException}, or with {@link LegacyPeerException} if the other node does not
+   *     know this protocol
+   */
+  public CompletableFuture<byte[]> ask(byte kind, Payload question, Duration deadline) {
+    long until = System.nanoTime() + deadline.toNanos();
+    PendingRequest asked = new PendingRequest(ids.incrementAndGet(), kind, question, until);
+    open().send(asked);
+    return asked.answer;
+  }
+
+  /**
+   * Sends a question that may take any time, as {@link #ask(byte, Payload, Duration)} does.
+   *
+   * @param answered gets the answer or the fault. It is called by the thread that has read the
+   *     answer, however soon that comes; only if there is no connection, by the caller
+   */
+  public void ask(byte kind, Payload question, BiConsumer<byte[], Throwable> answered) {
+    PendingRequest asked =
+        new PendingRequest(ids.incrementAndGet(), kind, question, Long.MAX_VALUE);
+    var _ = asked.answer.whenComplete(answered);
+    open().send(asked);
+  }
+
+  String address() {
+    return address;
+  }
+
+  /** Returns whether the other node takes what is sent to it. */
+  public boolean isFlowing() {
+    Connection present = connection;
+    return present != null && present.isFlowing();
+  }
+
+  private Connection open() {
+    Connection present = connection;
+    return present != null && !present.isEnded() ? present : reopen();
+  }
+
+  private synchronized Connection reopen() {
+    Connection present = connection;
+    if (present == null || present.isEnded()) {
+      present = new Connection();
+      connection = present;
+      if (closed) {
+        present.ended(new IOException("this node stops"));
+      } else {
+        threads.start(present::run);
+      }
+    }
+    return present;
+  }
+
+  /** Opens a connection of its own for an answer of many parts. Blocks. */
+  NonBlockingSocket dial() throws IOException {
+    if (security == null) {
+      return dial(null);
+    }
+    try {
+      NonBlockingSocket secured = dial(security.toNode(host, port));
+      if (callsPlain.getAndSet(false)) {
+        LOG.info("the node at {} is called over TLS now", address);
+      }
+      return secured;
+    } catch (LegacyPeerException refused) {
+      if (!security.allowsPlain()) {
+        throw refused;
+      }
+      return dialPlain(refused.getCause());
+    }
+  }
+
+  /** Connects to a node that has refused TLS. The next connection tries TLS again. */
+  private NonBlockingSocket dialPlain(@Nullable Throwable refusal) throws IOException {
+    if (refusal instanceof SocketTimeoutException slow) {
+      throw slow; // a node without TLS refuses at once
+    }
+    NonBlockingSocket plain = dial(null);
+    if (!callsPlain.getAndSet(true)) {
+      LOG.warn(
+          "the node at {} is called without TLS, as tls.allow_plain permits; it has no tls.enabled"
+              + " yet, or a certificate was refused: {}",
+          address,
+          String.valueOf(refusal));
+    }
+    return plain;
+  }
+
+  private NonBlockingSocket dial(@Nullable SSLEngine engine) throws IOException {
+    InetSocketAddress address = new InetSocketAddress(host, port);
+    if (address.isUnresolved()) {
+      throw new UnknownHostException(host);
+    }
+    SocketChannel channel = SocketChannel.open();
+    NonBlockingSocket wire = null;
+    try {
+      channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
+      channel.socket().connect(address, CONNECT_MILLIS);
+      channel.write(opening(engine));
+      wire = new NonBlockingSocket(channel, engine);
+      greet(wire);
+      return wire;
+    } catch (IOException | RuntimeException e) {
+      if (wire == null) {
+        channel.close();
+      } else {
+        wire.close();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Returns the first bytes of a connection. The hello of TLS is sent together with the magic,
+   * because a port that allows plain connections takes a pause there for a caller without TLS.
+   */
+  private static ByteBuffer opening(@Nullable SSLEngine engine) throws IOException {
+    if (engine == null) {
+      return ByteBuffer.wrap(MAGIC);
+    }
+    ByteBuffer bytes =
+        ByteBuffer.allocate(MAGIC.length + engine.getSession().getPacketBufferSize()).put(MAGIC);
+    engine.beginHandshake();
+    var _ = engine.wrap(ByteBuffer.allocate(0), bytes);
+    return bytes.flip();
+  }
+
+  private static void greet(NonBlockingSocket wire) throws IOException {
+    try {
+      wire.handshake(GREETING_MILLIS);
+      Frame hello = wire.read(GREETING_MILLIS);
+      if (hello == null) {
+        throw new SocketTimeoutException("the other node did not greet in time");
+      }
+      if (hello.kind() != Frame.HELLO) {
+        throw new IOException("the other node did not greet");
+      }
+    } catch (IOException e) {
+      throw new LegacyPeerException(e); // or one that is closing
+    }
+  }
+
+  private void lookAfter() {
+    Connection present = connection;
+    if (present != null) {
+      present.lookAfter();
+    }
+  }
+
+  /** Ends the connection. Open questions fail. */
+  @Override
+  public void close() {
+    threads.remove(upkeep);
+    synchronized (this) {
+      closed = true;
+    }
+    Connection present = connection;
+    if (present != null) {
+      present.close();
+    }
+  }
+
+  /** A question without an answer yet. */
+  private record PendingRequest(
+      long id, byte kind, Payload payload, long until, CompletableFuture<byte[]> answer) {
+    PendingRequest(long id, byte kind, Payload payload, long until) {
+      this(id, kind, payload, until, new CompletableFuture<>());
+    }
+  }
+
+  /** One connection, from the attempt to open it to its end. */
+  private final class Connection implements FrameLoop.Receiver {
+    private final Map<Long, PendingRequest> open = new ConcurrentHashMap<>();
+    private final List<PendingRequest> early =
+        new ArrayList<>(); // before the greeting; guarded by this
+    private volatile @Nullable FrameLoop loop;
+    private volatile @Nullable NonBlockingSocket wire;
+    private volatile @Nullable IOException end;
+
+    boolean isEnded() {
+      return end != null;
+    }
+
+    boolean isFlowing() {
+      NonBlockingSocket connected = wire;
+      return connected != null && end == null && connected.isFlowing();
+    }
+
+    void run() {
+      try {
+        NonBlockingSocket greeted = dial();
+        FrameLoop reading = new FrameLoop(greeted, this);
+        loop = reading;
+        synchronized (this) {
+          for (PendingRequest question : early) {
+            greeted.send(question.kind(), question.id(), question.payload());
+          }
+          early.clear();
+          wire = greeted;
+        }
+        reading.run();
+      } catch (IOException e) {
+        close();
+        ended(e);
+      } catch (RuntimeException fault) {
+        close();
+        ended(new IOException(fault)); // else its questions would wait for ever
+      }
+    }
+
+    void send(PendingRequest question) {
+      open.put(question.id(), question);
+      NonBlockingSocket connected = wire;
+      if (connected == null) {
+        synchronized (this) {
+          connected = wire;
+          if (connected == null && end == null) {
+            early.add(question);
+            return;
+          }
+        }
+      }
+      IOException over = end;
+      if (over != null || connected == null) {
+        fail(question, over);
+        return;
+      }
+      try {
+        connected.send(question.kind(), question.id(), question.payload());
+      } catch (IOException e) {
+        close(); // the reading thread fails the question
+      }
+      if (end != null) {
+        fail(question, end);
+      }
+    }
+
+    private void fail(PendingRequest question, @Nullable IOException why) {
+      if (open.remove(question.id()) != null) {
+        IOException reason = why == null ? new IOException("the connection has ended") : why;
+        question
+            .answer()
+            .completeExceptionally(
+                reason instanceof LegacyPeerException
+                    ? reason
+                    : new PeerConnectionException(
+                        String.valueOf(reason.getMessage()), wire != null, reason));
+      }
+    }
+
+    @Override
+    public void receive(Frame frame) {
+      PendingRequest question = open.remove(frame.id());
+      if (question == null) {
+        return; // too late
+      }
+      if (frame.kind() == Frame.ANSWER) {
+        question.answer().complete(frame.payload());
+      } else {
+        String why = new String(frame.payload(), StandardCharsets.UTF_8);
+        question
+            .answer()
+            .completeExceptionally(new PeerConnectionException(why, true, new IOException(why)));
+      }
+    }
+
+    @Override
+    public void ended(IOException why) {
+      synchronized (this) {
+        end = why;
+        early.clear();
+      }
+      open.values().forEach(question -> fail(question, why));
+    }
+
+    void lookAfter() {
+      FrameLoop reading = loop;
+      if (reading != null) {
+        reading.relieve(threads);
+      }
+      long now = System.nanoTime();
+      open.values().stream()
+          .filter(question -> question.until() != Long.MAX_VALUE && question.until() - now < 0)
+          .toList()
+          .forEach(question -> fail(question, new IOException("timed out")));
+    }
+
+    void close() {
+      FrameLoop reading = loop;
+      if (reading != null) {
+        reading.close();
+      }
+    }
+  }
+}

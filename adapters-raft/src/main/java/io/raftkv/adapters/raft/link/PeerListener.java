@@ -1,0 +1,266 @@
+package io.raftkv.adapters.raft.link;
+
+import io.raftkv.application.edge.ConnectionLimit;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The port at which other nodes open their {@linkplain PeerConnection links}. Safe for any thread.
+ */
+public final class PeerListener implements AutoCloseable {
+  private static final Logger LOG = LogManager.getLogger(PeerListener.class);
+
+  /** The time in which a new connection must say what it is, and finish its handshake. */
+  private static final int GREETING_MILLIS = 10_000;
+
+  /**
+   * The time after the magic in which a caller must begin TLS, if it may also go without. A caller
+   * without TLS says nothing until it is greeted, so only silence tells the two apart.
+   */
+  private static final int TLS_BEGINS_MILLIS = 100;
+
+  /** The type of a connection's first TLS record. */
+  private static final byte TLS_HANDSHAKE = 22;
+
+  private static final int BACKLOG = 128;
+  private static final long PAUSE_NANOS = 10_000_000;
+
+  private final ServerSocketChannel listening;
+  private final ConnectionLimit limit;
+  private final @Nullable ConnectionSecurity security;
+  private final PeerThreads threads;
+  private final Service service;
+  private final LegacyHandler olderNodes;
+  private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
+
+  /** Answers the questions of other nodes. */
+  public interface Service {
+    /** Answers a question, now or later. If the handling blocks, later questions wait a moment. */
+    void answer(Frame question, ResponseSink answers) throws IOException;
+  }
+
+  /** Takes the connections of nodes that speak gRPC. */
+  public interface LegacyHandler {
+    /**
+     * Serves the connection.
+     *
+     * @param first the bytes that have been read from it
+     * @param tls whether the connection must use TLS
+     * @param ended to be called when the connection ends
+     */
+    void serve(SocketChannel connection, byte[] first, boolean tls, Runnable ended)
+        throws IOException;
+  }
+
+  private PeerListener(
+      ServerSocketChannel listening,
+      ConnectionLimit limit,
+      @Nullable ConnectionSecurity security,
+      PeerThreads threads,
+      Service service,
+      LegacyHandler olderNodes) {
+    this.listening = listening;
+    this.limit = limit;
+    this.security = security;
+    this.threads = threads;
+    this.service = service;
+    this.olderNodes = olderNodes;
+  }
+
+  /**
+   * Opens the port.
+   *
+   * @throws BindException if the port cannot be opened, with the system's reason
+   */
+  public static PeerListener open(
+      InetSocketAddress address,
+      ConnectionLimit limit,
+      @Nullable ConnectionSecurity security,
+      PeerThreads threads,
+      Service service,
+      LegacyHandler olderNodes)
+      throws IOException {
+    ServerSocketChannel listening = ServerSocketChannel.open();
+    try {
+      listening.setOption(StandardSocketOptions.SO_REUSEADDR, true);
+      listening.bind(address, BACKLOG);
+    } catch (IOException | RuntimeException e) {
+      listening.close();
+      throw e;
+    }
+    PeerListener port = new PeerListener(listening, limit, security, threads, service, olderNodes);
+    threads.start(port::accept);
+    return port;
+  }
+
+  /** Returns the number of the port. */
+  public int number() {
+    return listening.socket().getLocalPort();
+  }
+
+  private void accept() {
+    while (listening.isOpen()) {
+      try {
+        SocketChannel connection = listening.accept();
+        ConnectionLimit.Slot place = limit.admit(() -> close(connection));
+        if (place == null) {
+          close(connection);
+        } else {
+          threads.start(() -> serve(connection, place));
+        }
+      } catch (ClosedChannelException e) {
+        return;
+      } catch (IOException e) {
+        LOG.warn("a connection of another node could not be accepted", e);
+        LockSupport.parkNanos(PAUSE_NANOS); // there may be too many open files
+      }
+    }
+  }
+
+  private void serve(SocketChannel connection, ConnectionLimit.Slot place) {
+    try {
+      byte[] first = greeting(connection);
+      place.speaks();
+      boolean isLink = Arrays.equals(first, PeerConnection.MAGIC);
+      ConnectionSecurity used = security;
+      if (used != null
+          && used.allowsPlain()
+          && (isLink ? staysSilent(connection) : first[0] != TLS_HANDSHAKE)) {
+        used = null;
+        place.markPlain();
+      }
+      if (isLink) {
+        connection.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        NonBlockingSocket wire =
+            new NonBlockingSocket(connection, used == null ? null : used.fromNode());
+        new Session(wire, place).run();
+      } else {
+        connection.socket().setSoTimeout(0);
+        olderNodes.serve(connection, first, used != null, place::leave);
+      }
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("a connection ended before it was used", e);
+      close(connection);
+      place.leave();
+    }
+  }
+
+  private static boolean staysSilent(SocketChannel connection) throws IOException {
+    connection.configureBlocking(false);
+    try (Selector selector = Selector.open()) {
+      var _ = connection.register(selector, SelectionKey.OP_READ);
+      return selector.select(TLS_BEGINS_MILLIS) == 0;
+    }
+  }
+
+  private static byte[] greeting(SocketChannel connection) throws IOException {
+    connection.socket().setSoTimeout(GREETING_MILLIS);
+    InputStream in = connection.socket().getInputStream();
+    byte[] first = new byte[PeerConnection.MAGIC.length];
+    int count = 0;
+    while (count < first.length) {
+      int read = in.read(first, count, first.length - count);
+      if (read < 0) {
+        throw new IOException("the connection ended before it began");
+      }
+      count += read;
+      if (first[0] != PeerConnection.MAGIC[0]) {
+        return Arrays.copyOf(first, count);
+      }
+    }
+    return first;
+  }
+
+  private static void close(SocketChannel connection) {
+    try {
+      connection.close();
+    } catch (IOException e) {
+      LOG.debug("a connection was not closed cleanly", e);
+    }
+  }
+
+  /** Closes the port and its connections. Another process can listen there afterwards. */
+  @Override
+  public void close() {
+    try {
+      listening.close();
+    } catch (IOException e) {
+      LOG.warn("the port for other nodes was not closed cleanly", e);
+    }
+    for (AutoCloseable session : open) {
+      try {
+        session.close();
+      } catch (Exception e) {
+        LOG.debug("a connection was not closed cleanly", e);
+      }
+    }
+  }
+
+  /** One connection of another node. */
+  private final class Session implements FrameLoop.Receiver, AutoCloseable {
+    private final NonBlockingSocket wire;
+    private final ConnectionLimit.Slot place;
+    private final FrameLoop loop;
+    private final Runnable upkeep = this::lookAfter;
+
+    Session(NonBlockingSocket wire, ConnectionLimit.Slot place) {
+      this.wire = wire;
+      this.place = place;
+      loop = new FrameLoop(wire, this);
+    }
+
+    void run() throws IOException {
+      open.add(this);
+      try {
+        wire.handshake(GREETING_MILLIS);
+        wire.send(Frame.HELLO, 0, Payload.NONE);
+      } catch (IOException e) {
+        loop.close();
+        ended(e);
+        return;
+      }
+      threads.add(upkeep);
+      if (!listening.isOpen()) {
+        loop.close();
+      }
+      loop.run();
+    }
+
+    private void lookAfter() {
+      loop.relieve(threads);
+    }
+
+    @Override
+    public void receive(Frame question) throws IOException {
+      service.answer(question, new ResponseSink(wire, question.id()));
+    }
+
+    @Override
+    public void ended(IOException why) {
+      LOG.debug("the connection of another node ended", why);
+      threads.remove(upkeep);
+      open.remove(this);
+      place.leave();
+    }
+
+    @Override
+    public void close() {
+      loop.close();
+    }
+  }
+}

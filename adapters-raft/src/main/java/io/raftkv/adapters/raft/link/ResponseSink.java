@@ -1,0 +1,59 @@
+package io.raftkv.adapters.raft.link;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/** Takes the answer to one question. Safe for any thread. */
+public final class ResponseSink {
+  private static final Logger LOG = LogManager.getLogger(ResponseSink.class);
+  private static final int PART_BYTES = 64 * 1024;
+
+  /** The longest time in which the other node may take nothing of a long answer. */
+  private static final long STUCK_MILLIS = 30_000;
+
+  private final NonBlockingSocket wire;
+  private final long id;
+
+  ResponseSink(NonBlockingSocket wire, long id) {
+    this.wire = wire;
+    this.id = id;
+  }
+
+  /** Sends the answer. */
+  public void answer(Payload answer) {
+    send(Frame.ANSWER, answer);
+  }
+
+  /** Says why there is no answer. */
+  public void refuse(String why) {
+    send(Frame.FAULT, Payload.of(why.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private void send(byte kind, Payload payload) {
+    try {
+      wire.send(kind, id, payload);
+    } catch (IOException e) {
+      LOG.debug("an answer came too late", e); // the reading thread notices the end, too
+    }
+  }
+
+  /**
+   * Sends an answer of many parts, as fast as the other node takes them. Blocks until the end, and
+   * keeps the connection from all other use meanwhile. Called by the thread that got the question.
+   */
+  public void answer(InputStream in) throws IOException {
+    byte[] part = new byte[PART_BYTES];
+    for (int count = in.readNBytes(part, 0, part.length);
+        count > 0;
+        count = in.readNBytes(part, 0, part.length)) {
+      wire.send(Frame.PART, id, Payload.of(Arrays.copyOf(part, count)));
+      wire.flush(STUCK_MILLIS);
+    }
+    wire.send(Frame.PART, id, Payload.NONE);
+    wire.flush(STUCK_MILLIS);
+  }
+}

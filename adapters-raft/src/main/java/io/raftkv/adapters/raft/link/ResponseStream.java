@@ -1,0 +1,87 @@
+package io.raftkv.adapters.raft.link;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+
+/**
+ * An answer of many parts, read as they arrive over a connection of its own. Closing the stream
+ * early ends the connection, so that the other node stops sending. For one thread.
+ */
+public final class ResponseStream extends InputStream {
+  private final String address;
+  private final NonBlockingSocket wire;
+  private final Duration silence;
+  private byte[] part = new byte[0];
+  private int position;
+  private boolean ended;
+
+  private ResponseStream(String address, NonBlockingSocket wire, Duration silence) {
+    this.address = address;
+    this.wire = wire;
+    this.silence = silence;
+  }
+
+  /**
+   * Sends the question over a new connection. Blocks until the connection is open.
+   *
+   * @param silence the longest wait for a part
+   */
+  public static ResponseStream open(
+      PeerConnection link, byte kind, Payload question, Duration silence) throws IOException {
+    NonBlockingSocket wire = link.dial();
+    try {
+      wire.send(kind, Frame.LONG_ANSWER, question);
+    } catch (IOException e) {
+      wire.close();
+      throw e;
+    }
+    return new ResponseStream(link.address(), wire, silence);
+  }
+
+  @Override
+  public int read() throws IOException {
+    return fillPart() ? part[position++] & 0xFF : -1;
+  }
+
+  @Override
+  public int read(byte[] into, int offset, int length) throws IOException {
+    if (length == 0) {
+      return 0;
+    }
+    if (!fillPart()) {
+      return -1;
+    }
+    int count = Math.min(length, part.length - position);
+    System.arraycopy(part, position, into, offset, count);
+    position += count;
+    return count;
+  }
+
+  private boolean fillPart() throws IOException {
+    if (position < part.length) {
+      return true;
+    }
+    if (ended) {
+      return false;
+    }
+    Frame next = wire.read(silence.toMillis());
+    if (next == null) {
+      throw new IOException(address + " has sent nothing for " + silence.toMillis() + " ms");
+    }
+    if (next.kind() != Frame.PART) {
+      String why = new String(next.payload(), StandardCharsets.UTF_8);
+      throw new IOException("the node at " + address + " refused: " + why);
+    }
+    part = next.payload();
+    position = 0;
+    ended = part.length == 0;
+    return !ended;
+  }
+
+  @Override
+  public void close() throws IOException {
+    wire.close();
+  }
+}

@@ -1,0 +1,52 @@
+package io.raftkv.adapters.raft.peer;
+
+import io.raftkv.adapters.raft.link.PeerConnection;
+import io.raftkv.adapters.raft.link.PeerThreads;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The connections of this node to other nodes, by address. All groups share them. A connection is
+ * opened when it is first needed, and reopened after a failure. Safe for any thread.
+ */
+public final class PeerChannels implements AutoCloseable {
+  private final Map<String, Opened> lines = new ConcurrentHashMap<>();
+  private final @Nullable PeerSecurity security;
+  private final PeerThreads threads;
+  private final LegacyGrpcChannels grpc;
+
+  private record Opened(PeerConnection link, PeerChannel line) {}
+
+  /**
+   * Creates an object without connections.
+   *
+   * @param security the TLS settings; null for unencrypted connections
+   * @param threads the threads of the connections; not closed with them
+   */
+  public PeerChannels(@Nullable PeerSecurity security, PeerThreads threads) {
+    this.security = security;
+    this.threads = threads;
+    grpc = new LegacyGrpcChannels(security);
+  }
+
+  /** Returns the calls to the node at the address. */
+  public PeerChannel to(String address) {
+    Opened known = lines.get(address);
+    return known == null ? lines.computeIfAbsent(address, this::open).line() : known.line();
+  }
+
+  private Opened open(String address) {
+    PeerConnection link = new PeerConnection(address, security, threads);
+    return new Opened(
+        link,
+        new NegotiatingChannel(new FramedChannel(link), new LegacyGrpcChannel(address, grpc)));
+  }
+
+  /** Ends the calls under way, and closes all connections. */
+  @Override
+  public void close() {
+    lines.values().forEach(opened -> opened.link().close());
+    grpc.close();
+  }
+}

@@ -1,0 +1,381 @@
+package io.raftkv.adapters.raft.replica;
+
+import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.adapters.raft.peer.PeerChannel;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Followers;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppenderBase;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.Timestamp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the leader's log to one follower. Several requests are under way at once, in the order of
+ * the log.
+ *
+ * <p>While the follower keeps up, the thread that has added an entry also sends it. A thread of the
+ * sender does the rest: heartbeats, news of commits when no entry carries them, and all work for a
+ * follower that is behind or does not answer.
+ */
+final class FollowerAppender extends LogAppenderBase {
+  private static final Logger LOG = LogManager.getLogger(FollowerAppender.class);
+
+  /** The largest number of requests with entries that are under way at once. */
+  private static final int REQUESTS_MAX = 32;
+
+  /** The number of entries by which a follower that keeps up may be behind. */
+  private static final long BEHIND_MAX = 1_000;
+
+  /** The time after which a follower learns of a commit if no further entry carries it. */
+  private static final long COMMIT_MILLIS = 3;
+
+  /** The number of failures in a row after which each attempt is followed by the longer pause. */
+  private static final int QUICK_RETRIES = 10;
+
+  private static final long QUICK_PAUSE_MILLIS = 1;
+  private static final long PAUSE_MILLIS = 200;
+
+  /** The pause between two questions whether the follower has installed its snapshot. */
+  private static final long INSTALLING_MILLIS = 20;
+
+  private final RaftTransport transport;
+  private final StoredEntries stored;
+  private final AtomicLong callIds = new AtomicLong();
+  private final Semaphore news = new Semaphore(0); // for the thread of the sender
+  private final Object lock = new Object(); // also guards changes of the follower's next index
+  private final Map<Long, Request> underWay = new HashMap<>(); // guarded by lock
+  private int entriesUnderWay; // the number of requests with entries; guarded by lock
+  private @Nullable PeerChannel line; // guarded by lock
+
+  /** The time since which entries have been under way without any answer. Guarded by lock. */
+  private Timestamp unansweredSince = Timestamp.currentTime();
+
+  private volatile boolean keepsUp;
+  private volatile boolean dozes;
+
+  /**
+   * A request that is under way.
+   *
+   * @param first its first entry; {@link RaftLog#INVALID_LOG_INDEX} if it is a heartbeat
+   */
+  private record Request(long first, Timestamp sent) {
+    boolean hasEntries() {
+      return first != RaftLog.INVALID_LOG_INDEX;
+    }
+  }
+
+  FollowerAppender(
+      RaftServer.Division server,
+      LeaderState leader,
+      FollowerInfo follower,
+      RaftTransport transport,
+      StoredEntries stored) {
+    super(server, leader, follower);
+    this.transport = transport;
+    this.stored = stored;
+  }
+
+  @Override
+  public long getCallId() {
+    return callIds.get();
+  }
+
+  @Override
+  public Comparator<Long> getCallIdComparator() {
+    return Comparator.naturalOrder();
+  }
+
+  @Override
+  public boolean hasPendingDataRequests() {
+    synchronized (lock) {
+      return entriesUnderWay > 0;
+    }
+  }
+
+  /** Sends at once what is new, if the follower keeps up. Else wakes the thread. */
+  @Override
+  public void notifyLogAppender() {
+    if (keepsUp) {
+      try {
+        synchronized (lock) {
+          while (keepsUp && shouldSendAppendEntries() && !isFull() && send(false)) {
+            // Goes on until everything has been sent.
+          }
+        }
+      } catch (IOException | RuntimeException e) {
+        LOG.debug("{}: the thread tries again", this, e);
+        keepsUp = false;
+      }
+    }
+    if (!keepsUp || dozes) {
+      news.release();
+    }
+  }
+
+  /** Does what no other thread does, until the node no longer leads. */
+  @Override
+  public void run() throws IOException, InterruptedException {
+    try {
+      while (isRunning()) {
+        forgetOverdueRequests();
+        if (shouldSendAppendEntries() || lacksCommit()) {
+          boolean onlyHeartbeat = asksToInstall();
+          synchronized (lock) {
+            var _ = send(onlyHeartbeat || isFull() || !hasAppendEntries());
+          }
+        }
+        getLeaderState().checkHealth(getFollower());
+        pause();
+      }
+    } finally {
+      keepsUp = false;
+    }
+  }
+
+  /** Returns whether the follower may not know of the last commit, and no entry tells it now. */
+  private boolean lacksCommit() {
+    return getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex()
+        && getFollower().getLastRpcSendTime().elapsedTimeMs() >= COMMIT_MILLIS
+        && !hasPendingDataRequests(); // else it could not use the news
+  }
+
+  /** Returns whether no more entries may be sent before an answer. The caller holds the lock. */
+  private boolean isFull() {
+    return entriesUnderWay >= REQUESTS_MAX
+        || (entriesUnderWay > 0 && (!keepsUp || line == null || !line.isFlowing()));
+  }
+
+  /** Sends a request, if there is something to send. The caller holds the lock. */
+  private boolean send(boolean heartbeat) throws IOException {
+    PeerChannel present = transport.line(getFollowerId());
+    if (!present.equals(line)) { // it has another address
+      forgetRequests();
+      line = present;
+    }
+    long callId = callIds.getAndIncrement();
+    AppendEntriesRequestProto request = newAppendEntriesRequest(callId, heartbeat);
+    if (request == null) {
+      return false;
+    }
+    request = stored.toSend(request);
+    resetHeartbeatTrigger();
+    int entries = request.getEntriesCount();
+    long first = entries == 0 ? RaftLog.INVALID_LOG_INDEX : request.getEntries(0).getIndex();
+    if (entries > 0) {
+      getFollower().increaseNextIndex(first + entries);
+      if (entriesUnderWay++ == 0) {
+        unansweredSince = Timestamp.currentTime();
+      }
+    }
+    underWay.put(callId, new Request(first, Timestamp.currentTime()));
+    getFollower().updateLastRpcSendTime(entries == 0);
+    present.append(
+        request,
+        (reply, fault) -> {
+          if (reply == null) {
+            failed(callId, fault);
+          } else {
+            handle(callId, reply);
+          }
+        });
+    return true;
+  }
+
+  /** Makes the entries of all requests under way be sent again. The caller holds the lock. */
+  private void forgetRequests() {
+    OptionalLong first =
+        underWay.values().stream().filter(Request::hasEntries).mapToLong(Request::first).min();
+    clear();
+    if (first.isPresent()) {
+      FollowerInfo follower = getFollower();
+      follower.setNextIndex(Math.max(first.getAsLong(), follower.getMatchIndex() + 1));
+    }
+  }
+
+  /**
+   * Sends entries again whose answer is overdue although the connection works. Ratis drops some
+   * appends without an answer, for example when it installs a snapshot.
+   */
+  private void forgetOverdueRequests() {
+    long deadline = transport.deadline().toMillis();
+    synchronized (lock) {
+      if (entriesUnderWay == 0) {
+        return;
+      }
+      if (line == null || !line.isFlowing()) {
+        unansweredSince = Timestamp.currentTime(); // the follower has not got everything yet
+      } else if (unansweredSince.elapsedTimeMs() > deadline) {
+        forgetRequests();
+      }
+    }
+  }
+
+  private void clear() {
+    underWay.clear();
+    entriesUnderWay = 0;
+    keepsUp = false;
+  }
+
+  private @Nullable Request end(long callId) {
+    Request request = underWay.remove(callId);
+    if (request != null && request.hasEntries()) {
+      entriesUnderWay--;
+      unansweredSince = Timestamp.currentTime();
+    }
+    return request;
+  }
+
+  private void pause() throws InterruptedException {
+    int failures = getFollower().getErrorState().getErrorCountToDelay();
+    if (failures > 0) {
+      rest(failures <= QUICK_RETRIES ? QUICK_PAUSE_MILLIS : PAUSE_MILLIS);
+    }
+    if (keepsUp && getRaftLog().getLastCommittedIndex() > getFollower().getCommitIndex()) {
+      awaitNews(COMMIT_MILLIS);
+      return;
+    }
+    dozes = true; // before the look at what is to be sent, so that nothing is missed
+    boolean isIdle;
+    synchronized (lock) {
+      isIdle = isFull() || !shouldSendAppendEntries();
+    }
+    if (isIdle) {
+      awaitNews(getHeartbeatWaitTimeMs());
+    }
+    dozes = false;
+  }
+
+  private void awaitNews(long millis) throws InterruptedException {
+    if (news.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
+      news.drainPermits();
+    }
+  }
+
+  /** Waits for the whole time, whatever happens, unless the node no longer leads. */
+  private void rest(long millis) throws InterruptedException {
+    long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    for (long left = millis; left > 0 && isRunning(); ) {
+      awaitNews(left);
+      left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
+    }
+  }
+
+  private void failed(long callId, Throwable fault) {
+    synchronized (lock) {
+      if (!underWay.containsKey(callId)) {
+        return; // it is sent again already
+      }
+      forgetRequests(); // with the failed one, whose entries may be the first to be sent again
+    }
+    LOG.debug("{}: the follower gave no answer", this, fault);
+    getFollower().getErrorState().updateErrorCount(true);
+    news.release();
+  }
+
+  private void handle(long callId, AppendEntriesReplyProto reply) {
+    Request request;
+    synchronized (lock) {
+      request = end(callId);
+    }
+    FollowerInfo follower = getFollower();
+    follower.updateLastRpcResponseTime();
+    if (request != null) {
+      follower.updateLastRespondedAppendEntriesSendTime(request.sent());
+    }
+    follower.getErrorState().updateErrorCount(reply.getResult() == AppendResult.INCONSISTENCY);
+    switch (reply.getResult()) {
+      case SUCCESS -> {
+        getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
+        if (follower.updateMatchIndex(reply.getMatchIndex())) {
+          follower.updateNextIndex(reply.getMatchIndex() + 1);
+          Followers.acknowledged(getServer(), this);
+        }
+        keepsUp =
+            request != null && follower.getMatchIndex() + BEHIND_MAX >= getRaftLog().getNextIndex();
+      }
+      case NOT_LEADER -> {
+        if (onFollowerTerm(reply.getTerm())) {
+          return;
+        }
+      }
+      case INCONSISTENCY -> {
+        if (request != null) { // else an earlier request has had the same answer
+          synchronized (lock) {
+            clear();
+            follower.setNextIndex(
+                getNextIndexForInconsistency(request.first(), reply.getNextIndex()));
+          }
+        }
+      }
+      case UNRECOGNIZED -> LOG.warn("{}: the follower gave an unknown answer", this);
+    }
+    getLeaderState().onAppendEntriesReply(this, reply);
+    if (!keepsUp || hasAppendEntries()) {
+      notifyLogAppender();
+    }
+  }
+
+  /**
+   * Tells the follower to fetch a snapshot, if it needs entries that the log no longer has. Returns
+   * whether it does. Blocks until the answer.
+   */
+  private boolean asksToInstall() throws IOException, InterruptedException {
+    TermIndex first = shouldNotifyToInstallSnapshot();
+    if (first == null) {
+      return false;
+    }
+    try {
+      getFollower().updateLastRpcSendTime(false);
+      handle(
+          transport
+              .line(getFollowerId())
+              .askToInstall(newInstallSnapshotNotificationRequest(first), transport.deadline())
+              .get());
+    } catch (ExecutionException e) {
+      LOG.debug("{}: the follower gave no answer about its snapshot", this, e);
+      getFollower().getErrorState().updateErrorCount(true);
+    }
+    return true;
+  }
+
+  private void handle(InstallSnapshotReplyProto reply) throws InterruptedException {
+    FollowerInfo follower = getFollower();
+    follower.updateLastRpcResponseTime();
+    follower.getErrorState().updateErrorCount(false);
+    switch (reply.getResult()) {
+      case ALREADY_INSTALLED, SNAPSHOT_INSTALLED -> {
+        long index = reply.getSnapshotIndex();
+        synchronized (lock) {
+          clear();
+          follower.setSnapshotIndex(index);
+        }
+        follower.setAttemptedToInstallSnapshot();
+        getLeaderState().onFollowerCommitIndex(follower, index);
+      }
+      case SNAPSHOT_UNAVAILABLE -> follower.setAttemptedToInstallSnapshot(); // it needs none
+      case IN_PROGRESS -> rest(INSTALLING_MILLIS);
+      case NOT_LEADER -> {
+        var _ = onFollowerTerm(reply.getTerm());
+      }
+      default -> LOG.warn("{}: the follower says {}", this, reply.getResult());
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package io.raftkv.adapters.raft.replica;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Closes Ratis's server. After its log is closed, Ratis still waits for threads, for two seconds at
+ * least. Nobody needs to wait for that, so a thread of its own does it.
+ */
+final class ServerShutdown {
+  private static final Logger LOG = LogManager.getLogger(ServerShutdown.class);
+  private static final Duration PAUSE = Duration.ofMillis(10);
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  private ServerShutdown() {}
+
+  /**
+   * Closes the server, whose replica is closing already. Blocks until the log is no longer written.
+   *
+   * @param replica the replica, which may be closing since an earlier fault; null if there was none
+   */
+  static void await(RaftServer server, RaftServer.@Nullable Division replica) {
+    Thread closing = new Thread(() -> close(server), "raft-end");
+    closing.setDaemon(true);
+    closing.start();
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (!isClosed(replica)) {
+      if (System.nanoTime() - deadline > 0) {
+        LOG.warn(
+            "Ratis has not closed its log in time; restart this node if it does not serve again");
+        return;
+      }
+      if (Thread.currentThread().isInterrupted()) {
+        return;
+      }
+      LockSupport.parkNanos(PAUSE.toNanos());
+    }
+  }
+
+  private static boolean isClosed(RaftServer.@Nullable Division replica) {
+    return replica == null || replica.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED;
+  }
+
+  private static void close(RaftServer server) {
+    try {
+      server.close();
+    } catch (IOException e) {
+      LOG.warn("Ratis could not be closed cleanly", e);
+    }
+  }
+}

@@ -1,0 +1,170 @@
+package io.raftkv.adapters.raft.link;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import io.raftkv.application.edge.ConnectionLimit;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class PeerConnectionTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final byte ECHO = Frame.FIRST_FREE;
+  private static final byte HANG = Frame.FIRST_FREE + 1;
+  private static final byte REFUSE = Frame.FIRST_FREE + 2;
+
+  private final PeerThreads threads = new PeerThreads();
+  private final CountDownLatch diskIsBack = new CountDownLatch(1);
+  private final PeerListener port;
+  private final PeerConnection link;
+
+  PeerConnectionTest() throws IOException {
+    port =
+        PeerListener.open(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+            new ConnectionLimit(8, 0, System::nanoTime),
+            null,
+            threads,
+            this::answer,
+            (connection, first, tls, ended) -> connection.close());
+    link = new PeerConnection("127.0.0.1:" + port.number(), null, threads);
+  }
+
+  private void answer(Frame question, ResponseSink answers) {
+    switch (question.kind()) {
+      case ECHO -> answers.answer(Payload.of(question.payload()));
+      case HANG -> {
+        try {
+          diskIsBack.await();
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+        }
+        answers.answer(Payload.NONE);
+      }
+      default -> answers.refuse("nobody knows");
+    }
+  }
+
+  @AfterEach
+  void end() {
+    diskIsBack.countDown();
+    link.close();
+    port.close();
+    threads.close();
+  }
+
+  private CompletableFuture<byte[]> ask(byte kind, byte[] question) {
+    return link.ask(kind, Payload.of(question), PATIENCE);
+  }
+
+  @Test
+  void answersBelongToTheirQuestions() {
+    List<CompletableFuture<byte[]>> answers = new ArrayList<>();
+    for (int i = 0; i < 1_000; i++) {
+      answers.add(ask(ECHO, String.valueOf(i).getBytes(UTF_8)));
+    }
+    for (int i = 0; i < answers.size(); i++) {
+      assertEquals(String.valueOf(i), new String(answers.get(i).join(), UTF_8));
+    }
+  }
+
+  /** The socket takes such frames in many steps, while further ones are sent. */
+  @Test
+  void largeFramesArriveWhole() {
+    List<byte[]> questions = new ArrayList<>();
+    List<CompletableFuture<byte[]>> answers = new ArrayList<>();
+    Random random = new Random(1);
+    for (int size : new int[] {0, 1, 64 << 10, 5 << 20, 7, 3 << 20, 65_523, 65_524}) {
+      byte[] question = new byte[size];
+      random.nextBytes(question);
+      questions.add(question);
+      answers.add(ask(ECHO, question));
+    }
+    for (int i = 0; i < questions.size(); i++) {
+      assertArrayEquals(questions.get(i), answers.get(i).join());
+    }
+  }
+
+  /** A node whose disk hangs still votes for another leader, and tells how it is. */
+  @Test
+  void questionThatHangsDoesNotHoldUpOthers() {
+    CompletableFuture<byte[]> hanging = ask(HANG, new byte[0]);
+    assertEquals(3, ask(ECHO, new byte[3]).join().length);
+    CompletableFuture<byte[]> second = ask(HANG, new byte[0]);
+    assertEquals(4, ask(ECHO, new byte[4]).join().length);
+    assertFalse(hanging.isDone() || second.isDone());
+    diskIsBack.countDown();
+    assertEquals(0, hanging.join().length + second.join().length);
+  }
+
+  private static PeerConnectionException fault(CompletableFuture<byte[]> answer) {
+    return assertInstanceOf(
+        PeerConnectionException.class,
+        assertThrows(CompletionException.class, answer::join).getCause());
+  }
+
+  @Test
+  void refusalsAndTimeoutsNameTheirReason() {
+    assertEquals("nobody knows", fault(ask(REFUSE, new byte[0])).getMessage());
+    CompletableFuture<byte[]> late = link.ask(HANG, Payload.NONE, Duration.ofMillis(50));
+    assertEquals("timed out", fault(late).getMessage());
+  }
+
+  @Test
+  void linkIsOpenedAgainAfterItsEnd() throws IOException {
+    assertEquals(1, ask(ECHO, new byte[1]).join().length);
+    int number = port.number();
+    CompletableFuture<byte[]> open = ask(HANG, new byte[0]);
+    port.close();
+    assertEquals(true, fault(open).wasSent());
+    assertFalse(fault(ask(ECHO, new byte[1])).wasSent());
+    try (PeerListener again =
+        PeerListener.open(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), number),
+            new ConnectionLimit(8, 0, System::nanoTime),
+            null,
+            threads,
+            this::answer,
+            (connection, first, tls, ended) -> connection.close())) {
+      assertEquals(2, ask(ECHO, new byte[2]).join().length);
+      assertEquals(number, again.number());
+    }
+  }
+
+  /** A node of an earlier version takes the greeting for broken HTTP/2, and ends the connection. */
+  @Test
+  void olderNodeIsRecognized() throws Exception {
+    try (ServerSocket older = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        PeerConnection toOlder =
+            new PeerConnection("127.0.0.1:" + older.getLocalPort(), null, threads)) {
+      CompletableFuture<byte[]> answer = toOlder.ask(ECHO, Payload.NONE, PATIENCE);
+      try (Socket connection = older.accept();
+          InputStream in = connection.getInputStream();
+          OutputStream out = connection.getOutputStream()) {
+        assertArrayEquals(PeerConnection.MAGIC, in.readNBytes(PeerConnection.MAGIC.length));
+        out.write(new byte[] {0, 0, 8, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1}); // a GOAWAY
+      }
+      assertInstanceOf(
+          LegacyPeerException.class,
+          assertThrows(CompletionException.class, answer::join).getCause());
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.raftkv.adapters.raft.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyBoolean;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
+import static org.mockito.Mockito.when;
+
+import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.adapters.raft.peer.PeerChannel;
+import io.raftkv.testkit.keys.InvertingCipher;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** An entry whose answer is lost is sent again, even if no later entry follows. */
+final class FollowerAppenderTest {
+  private static final long ENTRY = 5;
+
+  private final RaftTransport transport = mock(RaftTransport.class);
+  private final PeerChannel line = mock(PeerChannel.class);
+  private final List<Long> sent = new ArrayList<>();
+  private final List<BiConsumer<AppendEntriesReplyProto, Throwable>> answers = new ArrayList<>();
+  private final FollowerAppender sender;
+  private long nextIndex = ENTRY;
+
+  FollowerAppenderTest() {
+    RaftServer.Division division = mock(RaftServer.Division.class, RETURNS_DEEP_STUBS);
+    when(division.getRaftServer().getProperties()).thenReturn(new RaftProperties());
+    when(division.getThreadGroup()).thenReturn(Thread.currentThread().getThreadGroup());
+    FollowerInfo follower = mock(FollowerInfo.class, RETURNS_DEEP_STUBS);
+    when(follower.getMatchIndex()).thenReturn(ENTRY - 1);
+    doAnswer(call -> nextIndex = call.<Long>getArgument(0)).when(follower).setNextIndex(anyLong());
+    doAnswer(call -> nextIndex = call.<Long>getArgument(0))
+        .when(follower)
+        .increaseNextIndex(anyLong());
+    StoredEntries stored = new StoredEntries(InvertingCipher.NONE);
+    sender =
+        spy(new FollowerAppender(division, mock(LeaderState.class), follower, transport, stored));
+  }
+
+  @BeforeEach
+  void connect() throws IOException {
+    when(transport.line(any())).thenReturn(line);
+    when(transport.deadline()).thenReturn(Duration.ofHours(1));
+    when(line.isFlowing()).thenReturn(true);
+    doAnswer(
+            call -> {
+              sent.add(call.<AppendEntriesRequestProto>getArgument(0).getEntries(0).getIndex());
+              return answers.add(call.getArgument(1));
+            })
+        .when(line)
+        .append(any(), any());
+    doAnswer(_ -> nextIndex <= ENTRY).when(sender).hasAppendEntries();
+    doAnswer(_ -> nextIndex <= ENTRY).when(sender).shouldSendAppendEntries();
+    doReturn(0L).when(sender).getHeartbeatWaitTimeMs();
+    doReturn(null).when(sender).shouldNotifyToInstallSnapshot();
+    doReturn(
+            AppendEntriesRequestProto.newBuilder()
+                .addEntries(LogEntryProto.newBuilder().setIndex(ENTRY))
+                .build())
+        .when(sender)
+        .newAppendEntriesRequest(anyLong(), anyBoolean());
+  }
+
+  /** Lets the sender's thread do one round of its work. */
+  private void runOnce() throws Exception {
+    doReturn(true).doReturn(false).when(sender).isRunning();
+    sender.run();
+  }
+
+  @Test
+  void theOnlyRequestIsRepeatedAfterItsConnectionBroke() throws Exception {
+    runOnce();
+    runOnce();
+    assertEquals(List.of(ENTRY), sent);
+    answers.getFirst().accept(null, new IOException("connection reset"));
+    runOnce();
+    assertEquals(List.of(ENTRY, ENTRY), sent);
+  }
+
+  @Test
+  void aRequestWithoutAnyAnswerIsRepeatedOnceTheFollowerHasHadTimeForIt() throws Exception {
+    runOnce();
+    when(transport.deadline()).thenReturn(Duration.ofMillis(-1));
+    when(line.isFlowing()).thenReturn(false);
+    runOnce();
+    assertEquals(List.of(ENTRY), sent);
+    when(line.isFlowing()).thenReturn(true);
+    runOnce();
+    assertEquals(List.of(ENTRY, ENTRY), sent);
+  }
+}

@@ -1,0 +1,128 @@
+package io.raftkv.adapters.backup;
+
+import java.io.ByteArrayInputStream;
+import java.io.OutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CompletedPart;
+
+/**
+ * A stream that uploads an object to a bucket part by part, so an object of any size needs little
+ * memory. The object exists once {@link #complete} returns. Closing the stream earlier discards the
+ * upload.
+ */
+final class MultipartUpload extends OutputStream {
+  /** The size of each part. An object can have 10,000 parts, so at most 80 GB. */
+  private static final int PART_BYTES = 8 << 20;
+
+  /** The end of the name of each S3 Express bucket. Such buckets have neither MD5 nor locks. */
+  private static final String EXPRESS = "--x-s3";
+
+  private final S3Client s3;
+  private final String bucket;
+  private final String key;
+  private final List<CompletedPart> parts = new ArrayList<>();
+  private final byte[] part = new byte[PART_BYTES];
+  private int filled;
+  private @Nullable String id;
+  private boolean complete;
+
+  MultipartUpload(S3Client s3, String bucket, String key) {
+    this.s3 = s3;
+    this.bucket = bucket;
+    this.key = key;
+  }
+
+  @Override
+  public void write(int b) {
+    write(new byte[] {(byte) b}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] from, int offset, int length) {
+    int done = 0;
+    while (done < length) {
+      if (filled == PART_BYTES) {
+        sendPart();
+      }
+      int count = Math.min(length - done, PART_BYTES - filled);
+      System.arraycopy(from, offset + done, part, filled, count);
+      filled += count;
+      done += count;
+    }
+  }
+
+  private RequestBody body() {
+    return RequestBody.fromInputStream(new ByteArrayInputStream(part, 0, filled), filled);
+  }
+
+  /**
+   * Returns the checksum of the current part for the header Content-MD5, or null if the bucket
+   * takes none. A bucket with Object Lock refuses an upload without a checksum. Servers of all ages
+   * know this one, and compare it with the bytes that arrived.
+   */
+  private @Nullable String checksum() {
+    if (bucket.endsWith(EXPRESS)) {
+      return null;
+    }
+    try {
+      MessageDigest md5 = MessageDigest.getInstance("MD5");
+      md5.update(part, 0, filled);
+      return Base64.getEncoder().encodeToString(md5.digest());
+    } catch (NoSuchAlgorithmException restricted) { // a JDK that follows FIPS 140
+      return null;
+    }
+  }
+
+  private void sendPart() {
+    if (id == null) {
+      id = s3.createMultipartUpload(begin -> begin.bucket(bucket).key(key)).uploadId();
+    }
+    String upload = id;
+    int number = parts.size() + 1;
+    String tag =
+        s3.uploadPart(
+                next ->
+                    next.bucket(bucket)
+                        .key(key)
+                        .uploadId(upload)
+                        .partNumber(number)
+                        .contentMD5(checksum()),
+                body())
+            .eTag();
+    parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
+    filled = 0;
+  }
+
+  /** Completes the upload, which makes the object visible. */
+  void complete() {
+    if (id == null) {
+      var _ = s3.putObject(put -> put.bucket(bucket).key(key).contentMD5(checksum()), body());
+    } else {
+      sendPart();
+      String upload = id;
+      var _ =
+          s3.completeMultipartUpload(
+              end ->
+                  end.bucket(bucket)
+                      .key(key)
+                      .uploadId(upload)
+                      .multipartUpload(all -> all.parts(parts)));
+    }
+    complete = true;
+  }
+
+  @Override
+  public void close() {
+    if (!complete && id != null) {
+      String upload = id;
+      var _ = s3.abortMultipartUpload(end -> end.bucket(bucket).key(key).uploadId(upload));
+    }
+  }
+}

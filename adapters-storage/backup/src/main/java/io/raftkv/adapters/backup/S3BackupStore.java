@@ -1,0 +1,141 @@
+package io.raftkv.adapters.backup;
+
+import io.raftkv.application.port.BackupStore;
+import java.io.FileNotFoundException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
+
+/** Stores backups under one prefix of a bucket, in S3 or S3-compatible storage. */
+final class S3BackupStore implements BackupStore {
+  private static final int DENIED = 403;
+
+  private final BackupLocation.Bucket bucket;
+  private final S3Access access;
+  private final String prefix;
+  private @Nullable S3Client client; // guarded by this; created at first use
+
+  S3BackupStore(BackupLocation.Bucket bucket, S3Access access) {
+    this.bucket = bucket;
+    this.access = access;
+    this.prefix = bucket.prefix().isEmpty() ? "" : bucket.prefix() + "/";
+  }
+
+  private synchronized S3Client client() {
+    S3Client known = client;
+    if (known == null) {
+      known = access.client();
+      client = known;
+    }
+    return known;
+  }
+
+  @Override
+  public String describe() {
+    return bucket.toString();
+  }
+
+  @Override
+  public List<Stored> list() throws IOException {
+    return call(
+        () -> {
+          List<Stored> found = new ArrayList<>();
+          for (S3Object object :
+              client()
+                  .listObjectsV2Paginator(
+                      list -> list.bucket(bucket.name()).prefix(prefix).delimiter("/"))
+                  .contents()) {
+            found.add(new Stored(object.key().substring(prefix.length()), object.size()));
+          }
+          return found;
+        });
+  }
+
+  @Override
+  public void write(String name, Content content) throws IOException {
+    S3Client s3 = call(this::client);
+    try (MultipartUpload upload = new MultipartUpload(s3, bucket.name(), prefix + name)) {
+      content.writeTo(upload);
+      upload.complete();
+    } catch (SdkException e) {
+      throw explained(e);
+    }
+  }
+
+  @Override
+  public InputStream read(String name) throws IOException {
+    ResponseInputStream<GetObjectResponse> object =
+        call(() -> client().getObject(get -> get.bucket(bucket.name()).key(prefix + name)));
+    return new FilterInputStream(object) {
+      private boolean atEnd;
+
+      @Override
+      public int read(byte[] into, int offset, int length) throws IOException {
+        try {
+          int count = super.read(into, offset, length);
+          atEnd = count < 0;
+          return count;
+        } catch (SdkException e) {
+          throw explained(e);
+        }
+      }
+
+      @Override
+      public void close() throws IOException {
+        if (atEnd) {
+          super.close();
+        } else {
+          object.abort(); // close() would download the rest of the object first
+        }
+      }
+    };
+  }
+
+  @Override
+  public void remove(String name) throws IOException {
+    var _ =
+        call(
+            () -> client().deleteObject(delete -> delete.bucket(bucket.name()).key(prefix + name)));
+  }
+
+  private <T> T call(Supplier<T> question) throws IOException {
+    try {
+      return question.get();
+    } catch (SdkException e) {
+      throw explained(e);
+    }
+  }
+
+  /** Returns an exception with a message of one line, and with advice if the cause is known. */
+  private IOException explained(SdkException e) {
+    String message = String.valueOf(e.getMessage());
+    if (e instanceof NoSuchKeyException) {
+      return new FileNotFoundException(bucket + ": there is no such object");
+    }
+    if (e instanceof S3Exception answer && answer.awsErrorDetails() != null) {
+      message = answer.awsErrorDetails().errorMessage() + " (" + answer.statusCode() + ")";
+      if (answer.statusCode() == DENIED) {
+        message += "; let these credentials list, read, write and delete there";
+      }
+    } else if (message.startsWith("Unable to load credentials")) {
+      message =
+          "no credentials were found: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the"
+              + " machine a role. The SDK of AWS says: "
+              + message;
+    } else if (message.startsWith("Unable to load region")) {
+      message = "its region is not known: name it, or set AWS_REGION";
+    }
+    return new IOException(bucket + ": " + message, e);
+  }
+}

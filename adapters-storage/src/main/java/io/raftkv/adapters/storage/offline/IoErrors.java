@@ -1,0 +1,31 @@
+package io.raftkv.adapters.storage.offline;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+
+/**
+ * Describes failures of the file system to people. Some exceptions of the JDK contain only a path.
+ */
+public final class IoErrors {
+  private IoErrors() {}
+
+  /** Returns a description in one line, with the path if it is known. */
+  public static String describe(IOException fault) {
+    String message = fault.getMessage();
+    if (message == null) {
+      return fault.getClass().getSimpleName();
+    }
+    if (fault instanceof FileSystemException system && system.getReason() != null) {
+      return message;
+    }
+    return switch (fault) {
+      case NoSuchFileException _ -> message + ": no such file";
+      case AccessDeniedException _ -> message + ": permission denied";
+      case NotDirectoryException _ -> message + ": not a folder";
+      default -> message;
+    };
+  }
+}

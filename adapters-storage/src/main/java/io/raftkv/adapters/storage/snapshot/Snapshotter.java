@@ -1,0 +1,266 @@
+package io.raftkv.adapters.storage.snapshot;
+
+import io.raftkv.adapters.storage.disk.NoSpaceException;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.Snapshot;
+import io.raftkv.application.api.SnapshotReply;
+import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.application.port.SnapshotObserver;
+import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.state.StateImage;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes snapshots when they are due, one at a time, and keeps the newest two. Tells the log which
+ * entries the older of them makes unnecessary. For one thread at a time; the executor writes the
+ * snapshots.
+ */
+public final class Snapshotter {
+  private static final Logger LOG = LogManager.getLogger(Snapshotter.class);
+  private static final int LOG_SHARE = 4;
+
+  /** The number of further images to try if keys move from shard to shard. */
+  private static final int ATTEMPTS = 100;
+
+  private static final long LONG_LOG_BYTES = 256L << 20;
+
+  private final SnapshotFolder snapshots;
+  private final CompactableLog log;
+  private final long every;
+  private final SnapshotObserver observer;
+  private final ReplicatedState state;
+  private final Executor executor;
+  private final Runnable whenEnded;
+  private final List<CompletableFuture<SnapshotReply>> waiting = new ArrayList<>();
+  private List<CompletableFuture<SnapshotReply>> currentCallers = List.of();
+  private @Nullable Snapshot newest; // used by the executor's thread only
+  private volatile long newestBytes;
+  private long writesSince;
+  private long logBytesSince;
+  private boolean running;
+  private volatile boolean closing;
+
+  /** A log that can drop the entries that snapshots hold. Called on the executor's thread. */
+  @FunctionalInterface
+  public interface CompactableLog {
+    /** Called when a new snapshot is durable. */
+    default void snapshotTaken(AppliedState newest) {}
+
+    /**
+     * Drops entries up to this one, since no kept snapshot needs them.
+     *
+     * @throws IOException if the entries could not be dropped; nothing is lost, and the next
+     *     snapshot tries again
+     */
+    void compact(long oldestSnapshotIndex) throws IOException;
+  }
+
+  /**
+   * Creates a keeper for a recovered log.
+   *
+   * @param every the least number of writes between two snapshots
+   * @param whenEnded called on the executor's thread when a snapshot has ended; must cause a call
+   *     of {@link #snapshotEnded} on the log's thread
+   */
+  public Snapshotter(
+      SnapshotFolder snapshots,
+      CompactableLog log,
+      long every,
+      SnapshotObserver observer,
+      ReplicatedState state,
+      Executor executor,
+      Runnable whenEnded) {
+    this.snapshots = snapshots;
+    this.log = log;
+    this.every = every;
+    this.observer = observer;
+    this.state = state;
+    this.executor = executor;
+    this.whenEnded = whenEnded;
+  }
+
+  /** Counts applied writes and their bytes in the log, and starts a snapshot if it is due. */
+  public void applied(long writes, long logBytes) {
+    writesSince += writes;
+    logBytesSince += logBytes;
+    if (!running && (isDue() || isLogLong())) {
+      startSnapshot();
+    }
+  }
+
+  private boolean isDue() {
+    return writesSince >= every && isWorthwhile();
+  }
+
+  /** Returns whether a few large writes have made the log too long for a quick start. */
+  private boolean isLogLong() {
+    return logBytesSince >= longestInterval(newestBytes);
+  }
+
+  /**
+   * Returns by how many bytes the log grows at most until a snapshot is due.
+   *
+   * @param snapshotBytes the size of the newest snapshot
+   */
+  public static long longestInterval(long snapshotBytes) {
+    return Math.max(LONG_LOG_BYTES, snapshotBytes);
+  }
+
+  /**
+   * Returns whether the log has grown by a quarter of the newest snapshot. If a large state changes
+   * little, more snapshots would write far more than the log itself.
+   */
+  private boolean isWorthwhile() {
+    return logBytesSince >= newestBytes / LOG_SHARE;
+  }
+
+  /** Counts the entries that the start found after the newest snapshot, each as one write. */
+  public void recovered(long entries, long logBytes) throws IOException {
+    List<SnapshotFolder.Stored> stored = snapshots.newestFirst();
+    if (!stored.isEmpty()) {
+      newestBytes = snapshots.bytes(stored.getFirst());
+    }
+    observer.snapshots(stored.size(), newestBytes);
+    writesSince = entries;
+    logBytesSince = logBytes;
+  }
+
+  /** Requests a snapshot of everything that has been applied by now. */
+  public void request(CompletableFuture<SnapshotReply> reply) {
+    waiting.add(reply);
+    if (!running) {
+      startSnapshot();
+    }
+  }
+
+  /**
+   * Notes that the current snapshot has ended, and starts the next one if a caller waits for it.
+   */
+  public void snapshotEnded() {
+    running = false;
+    if (!waiting.isEmpty()) {
+      startSnapshot();
+    }
+  }
+
+  /** Refuses the callers that wait for the next snapshot, because the log is closing. */
+  public void close() {
+    closing = true;
+    waiting.forEach(reply -> reply.complete(new SnapshotReply.Refused(Refusal.SHUTTING_DOWN)));
+    waiting.clear();
+  }
+
+  /** Refuses the callers whose snapshot never began because the executor was stopped. */
+  public void refuseUnstarted() {
+    currentCallers.forEach(
+        reply -> reply.complete(new SnapshotReply.Refused(Refusal.SHUTTING_DOWN)));
+  }
+
+  private void startSnapshot() {
+    running = true;
+    writesSince = 0;
+    logBytesSince = 0;
+    List<CompletableFuture<SnapshotReply>> callers = List.copyOf(waiting);
+    currentCallers = callers;
+    waiting.clear();
+    StateImage image = state.image();
+    executor.execute(
+        () -> {
+          SnapshotReply reply;
+          try (image) {
+            reply = take(image);
+            for (int i = 0; reply == null && i < ATTEMPTS; i++) {
+              try (StateImage next = state.image()) {
+                reply = take(next);
+              }
+            }
+            if (reply == null) {
+              reply = new SnapshotReply.Failed("keys moved from shard to shard all the time");
+            }
+          } catch (RuntimeException | Error fault) { // the callers need an answer in either case
+            LOG.error("a snapshot failed unexpectedly; the log goes on", fault);
+            reply = new SnapshotReply.Failed("the snapshot failed; see the log of the node");
+          }
+          for (CompletableFuture<SnapshotReply> caller : callers) {
+            caller.complete(reply);
+          }
+          whenEnded.run();
+        });
+  }
+
+  /** Writes a snapshot. Returns null if keys moved meanwhile, so that it needs another image. */
+  private @Nullable SnapshotReply take(StateImage image) {
+    Snapshot last = newest;
+    if (last != null && last.index() == image.view().appliedIndex()) {
+      return new SnapshotReply.Taken(last);
+    }
+    long began = System.nanoTime();
+    Snapshot taken;
+    try {
+      SnapshotFolder.Written written = snapshots.write(image, System.currentTimeMillis());
+      SnapshotFolder.Stored stored = written.stored();
+      taken =
+          new Snapshot(
+              stored.name(),
+              image.view().appliedIndex(),
+              image.view().revision(),
+              image.view().keys(),
+              written.bytes(),
+              () -> open(stored));
+    } catch (IOException e) {
+      if (image.isSpoiled()) {
+        return null;
+      }
+      if (closing) {
+        LOG.info("the shutdown interrupted a snapshot; the log still holds all its entries");
+        return new SnapshotReply.Refused(Refusal.SHUTTING_DOWN);
+      }
+      LOG.error("a snapshot could not be written; the log keeps all its entries", e);
+      if (e instanceof NoSpaceException) {
+        return new SnapshotReply.Refused(Refusal.DISK_FULL);
+      }
+      return new SnapshotReply.Failed("the snapshot could not be written: " + e.getMessage());
+    }
+    newest = taken;
+    log.snapshotTaken(image.view());
+    newestBytes = taken.bytes();
+    observer.snapshotTaken(System.nanoTime() - began);
+    LOG.debug("snapshot {} of {} keys, {} bytes", taken.name(), taken.keys(), taken.bytes());
+    removeUnneeded();
+    return new SnapshotReply.Taken(taken);
+  }
+
+  private InputStream open(SnapshotFolder.Stored stored) throws IOException {
+    try {
+      return snapshots.open(stored);
+    } catch (NoSuchFileException gone) {
+      throw new FileNotFoundException(stored.name());
+    }
+  }
+
+  /**
+   * Removes old snapshots and unneeded log entries. After a failure, the next snapshot tries again.
+   */
+  private void removeUnneeded() {
+    try {
+      snapshots.keepNewest(SnapshotFolder.KEPT);
+      List<SnapshotFolder.Stored> kept = snapshots.newestFirst();
+      observer.snapshots(kept.size(), newestBytes);
+      if (kept.size() == SnapshotFolder.KEPT) {
+        log.compact(kept.getLast().index());
+      }
+    } catch (IOException e) {
+      LOG.warn("old snapshots or segments could not be removed; trying again later", e);
+    }
+  }
+}

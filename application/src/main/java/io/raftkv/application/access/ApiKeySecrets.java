@@ -1,0 +1,42 @@
+package io.raftkv.application.access;
+
+import io.raftkv.application.api.Credentials;
+import io.raftkv.domain.access.KeyDigest;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Base64;
+
+/** Creates and hashes the texts of API keys. The creator of a key sees its text only once. */
+final class ApiKeySecrets {
+  private static final int RANDOM_BYTES = 32;
+
+  private ApiKeySecrets() {}
+
+  /** Returns a new text that nobody can guess. */
+  static String fresh(SecureRandom random) {
+    byte[] bytes = new byte[RANDOM_BYTES];
+    random.nextBytes(bytes);
+    return Credentials.API_KEY_START
+        + Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+  }
+
+  /** Returns whether {@link #fresh} could have returned the text. */
+  static boolean hasForm(String text) {
+    return text.matches(Credentials.API_KEY_START + "[A-Za-z0-9_-]{43}");
+  }
+
+  /**
+   * Returns the hash that is stored in place of the text. A plain hash is enough: a text from
+   * {@link #fresh} has 256 random bits, so nobody can find it by trying.
+   */
+  static KeyDigest digest(String text) {
+    try {
+      return KeyDigest.wrap(
+          MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform must have SHA-256", e);
+    }
+  }
+}

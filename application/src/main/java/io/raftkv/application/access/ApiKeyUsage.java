@@ -1,0 +1,72 @@
+package io.raftkv.application.access;
+
+import io.raftkv.application.service.GroupCommit;
+import io.raftkv.domain.access.AccessChange;
+import io.raftkv.domain.access.ApiKey;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.command.Command;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Records when API keys were last used. Each use is noted in memory. At intervals the notes go to
+ * the directory, many keys in one command, so that no request costs a write. If the node stops, its
+ * notes since the last report are lost.
+ *
+ * <p>Thread-safe.
+ */
+public final class ApiKeyUsage {
+  /** The precision of the recorded times. */
+  private static final long PRECISION_MILLIS = 60_000;
+
+  private static final int PER_COMMAND = 1_000;
+
+  private final Map<UUID, Long> noted = new ConcurrentHashMap<>();
+  private final Supplier<AuthState> directory;
+  private final GroupCommit groupCommit;
+
+  /** Creates the record. Its reports go to the directory through the log. */
+  public ApiKeyUsage(Supplier<AuthState> directory, GroupCommit groupCommit) {
+    this.directory = directory;
+    this.groupCommit = groupCommit;
+  }
+
+  /** Notes that the key is used now. The directory must have the key. Cheap. */
+  void note(ApiKey key, long nowMillis) {
+    if (nowMillis - key.lastUsedMillis() >= PRECISION_MILLIS) {
+      Long before = noted.get(key.id());
+      if (before == null || nowMillis - before >= PRECISION_MILLIS) {
+        noted.put(key.id(), nowMillis);
+      }
+    }
+  }
+
+  /** Returns when the key was last used, as far as this node knows; 0 if never. */
+  long lastUsedMillis(ApiKey key) {
+    return Math.max(key.lastUsedMillis(), noted.getOrDefault(key.id(), 0L));
+  }
+
+  /** Reports new uses to the directory. Call this method at regular intervals. Does not block. */
+  public void report() {
+    List<AccessChange.Use> uses = new ArrayList<>();
+    noted.entrySet().removeIf(this::isReported);
+    for (Map.Entry<UUID, Long> use : noted.entrySet()) {
+      if (uses.size() < PER_COMMAND) {
+        uses.add(new AccessChange.Use(use.getKey(), use.getValue()));
+      }
+    }
+    if (!uses.isEmpty()) {
+      // If the command is refused, the next call repeats it.
+      var _ = groupCommit.submit(new Command.ChangeAccess(new AccessChange.RecordKeyUse(uses)));
+    }
+  }
+
+  private boolean isReported(Map.Entry<UUID, Long> use) {
+    ApiKey key = directory.get().key(use.getKey());
+    return key == null || key.lastUsedMillis() >= use.getValue();
+  }
+}

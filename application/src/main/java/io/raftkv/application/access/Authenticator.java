@@ -1,0 +1,148 @@
+package io.raftkv.application.access;
+
+import io.raftkv.application.api.Credentials;
+import io.raftkv.application.port.Tokens;
+import io.raftkv.application.problem.DenialMessages;
+import io.raftkv.domain.access.Actor;
+import io.raftkv.domain.access.ApiKey;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.access.Credential;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Principal;
+import io.raftkv.domain.access.Resolution;
+import io.raftkv.domain.access.RevokedToken;
+import io.raftkv.domain.access.User;
+import java.time.InstantSource;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Judges credentials by the directory that this node has applied. Another node may have
+ * acknowledged changes that this node does not know yet. Thread-safe.
+ */
+final class Authenticator {
+  private static final int KEY_CHARS_MAX = 512;
+  private static final int TOKEN_CHARS_MAX = 4096;
+
+  private final Supplier<AuthState> directory;
+  private final Tokens tokens;
+  private final InstantSource clock;
+
+  Authenticator(Supplier<AuthState> directory, Tokens tokens, InstantSource clock) {
+    this.directory = directory;
+    this.tokens = tokens;
+    this.clock = clock;
+  }
+
+  /** The directory's verdict on credentials. */
+  sealed interface Result {
+    /** The credentials belong to a user. */
+    record Known(Principal principal, long directoryRevision, long expiresMillis)
+        implements Result {}
+
+    /** The credentials are invalid here, but may be valid by what another node has acknowledged. */
+    record Uncertain(String reason) implements Result {}
+
+    /** The credentials are invalid, whatever this node has not applied yet. */
+    record Refused(String reason) implements Result {}
+  }
+
+  Result judged(Credentials credentials) {
+    AuthState now = directory.get();
+    long revision = now.revision(); // read first: a concurrent change is judged again
+    Shown shown = shown(credentials, now);
+    if (shown == null) {
+      String reason = whyUnknown(credentials);
+      return switch (credentials) {
+        case Credentials.ApiKey(String text) when text.length() <= KEY_CHARS_MAX ->
+            new Result.Uncertain(reason);
+        case Credentials.Certificate _ -> new Result.Uncertain(reason);
+        case Credentials.ApiKey _,
+            Credentials.Bearer _,
+            Credentials.None _,
+            Credentials.Unreadable _ ->
+            new Result.Refused(reason);
+      };
+    }
+    Actor actor = shown.actor();
+    return switch (now.resolve(actor, clock.millis())) {
+      case Resolution.Known(Principal principal) ->
+          new Result.Known(principal, revision, shown.expiresMillis());
+      case Resolution.Rejected(Denial why) ->
+          isFinal(why, actor, now)
+              ? new Result.Refused(DenialMessages.of(why))
+              : new Result.Uncertain(DenialMessages.of(why));
+    };
+  }
+
+  /**
+   * Returns whether a denial is final. A user can be created or enabled later, but an ended token
+   * stays invalid.
+   */
+  private static boolean isFinal(Denial why, Actor actor, AuthState now) {
+    User user = now.user(actor.userId());
+    return switch (why) {
+      case TOKEN_REVOKED ->
+          !(actor.credential() instanceof Credential.Token token)
+              || user == null
+              || token.epoch() <= user.epoch();
+      case KEY_EXPIRED -> true;
+      case NO_CREDENTIAL, NO_USER, USER_DISABLED, NO_KEY, ROLE, SCOPE, OWNER, ABOVE_OWN -> false;
+    };
+  }
+
+  /** The user that credentials belong to, and the time at which they expire by themselves. */
+  private record Shown(Actor actor, long expiresMillis) {
+    Shown(Actor actor) {
+      this(actor, Long.MAX_VALUE);
+    }
+  }
+
+  /**
+   * Returns whether the token is valid at this time. A token from a clock that was far ahead is
+   * invalid, because it would be valid for too long.
+   */
+  private boolean isValidNow(Tokens.Claims claims) {
+    long now = clock.millis();
+    return claims.expiresMillis() > now
+        && claims.issuedMillis() <= now + RevokedToken.KEPT_BEYOND_MILLIS;
+  }
+
+  /** Returns the user that the credentials belong to, or null if there is none. */
+  private @Nullable Shown shown(Credentials credentials, AuthState now) {
+    return switch (credentials) {
+      case Credentials.None _, Credentials.Unreadable _ -> null;
+      case Credentials.ApiKey(String text) -> {
+        ApiKey key = text.length() > KEY_CHARS_MAX ? null : now.key(ApiKeySecrets.digest(text));
+        if (key == null) {
+          yield null;
+        }
+        yield new Shown(
+            new Actor(key.userId(), new Credential.Key(key.id())),
+            key.expiresMillis() == ApiKey.NEVER ? Long.MAX_VALUE : key.expiresMillis());
+      }
+      case Credentials.Bearer(String text) -> {
+        Tokens.Claims claims = text.length() > TOKEN_CHARS_MAX ? null : tokens.verify(text);
+        yield claims == null || !isValidNow(claims)
+            ? null
+            : new Shown(
+                new Actor(claims.userId(), new Credential.Token(claims.id(), claims.epoch())),
+                claims.expiresMillis());
+      }
+      case Credentials.Certificate(String name) -> {
+        User user = now.user(name);
+        yield user == null ? null : new Shown(new Actor(user.id(), new Credential.Certificate()));
+      }
+    };
+  }
+
+  private static String whyUnknown(Credentials credentials) {
+    return switch (credentials) {
+      case Credentials.None _ -> "no credential was sent";
+      case Credentials.Unreadable _ -> "the credentials cannot be read";
+      case Credentials.ApiKey _ -> "the API key is not known, or was revoked";
+      case Credentials.Bearer _ -> "the token is not valid, or has expired";
+      case Credentials.Certificate _ -> "no user has the name in the certificate";
+    };
+  }
+}

@@ -1,0 +1,65 @@
+package io.raftkv.application.access;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Origin;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Principal;
+import io.raftkv.domain.access.Resolution;
+import java.time.InstantSource;
+import java.util.function.Supplier;
+
+/**
+ * Judges callers who were admitted earlier, by the directory that this node has applied now.
+ * Thread-safe.
+ */
+final class CallerRevalidator {
+  private final Supplier<AuthState> directory;
+  private final InstantSource clock;
+
+  CallerRevalidator(Supplier<AuthState> directory, InstantSource clock) {
+    this.directory = directory;
+    this.clock = clock;
+  }
+
+  /** A caller as the directory knows it now. */
+  sealed interface Refreshed {
+    /** The caller is still known, perhaps with another role or scope. */
+    record Valid(Caller caller) implements Refreshed {}
+
+    /** The caller's credential is no longer valid. */
+    record Rejected(Denial why) implements Refreshed {}
+  }
+
+  /** Returns whether the directory is unchanged since the caller was judged. */
+  boolean isCurrent(Caller caller) {
+    return directory.get().revision() == caller.directoryRevision();
+  }
+
+  /** Returns whether the caller's credential has reached its own expiry time. */
+  boolean hasExpired(Caller caller) {
+    return caller instanceof Caller.Known known
+        && known.expiresMillis() != Long.MAX_VALUE
+        && known.expiresMillis() <= clock.millis();
+  }
+
+  /** Judges the caller anew. */
+  Refreshed refreshed(Caller caller) {
+    AuthState now = directory.get();
+    long revision = now.revision(); // read first: a concurrent change is judged again
+    return switch (caller) {
+      case Caller.Known known ->
+          switch (now.resolve(known.principal().actor(), clock.millis())) {
+            case Resolution.Known(Principal principal) ->
+                new Refreshed.Valid(
+                    new Caller.Known(principal, revision, known.expiresMillis(), known.origin()));
+            case Resolution.Rejected(Denial why) -> new Refreshed.Rejected(why);
+          };
+      case Caller.Unchecked(Origin origin, long _) ->
+          now.demandsCredentials()
+              ? new Refreshed.Rejected(Denial.NO_CREDENTIAL)
+              : new Refreshed.Valid(new Caller.Unchecked(origin, revision));
+      case Caller.Peer _ -> new Refreshed.Valid(caller);
+    };
+  }
+}

@@ -1,0 +1,80 @@
+package io.raftkv.application.access;
+
+import io.raftkv.application.api.AccessControl;
+import io.raftkv.application.api.AuthReply;
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Credentials;
+import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.Locks;
+import io.raftkv.application.api.Origin;
+import io.raftkv.application.api.Watches;
+import io.raftkv.application.lock.KeyLocks;
+import io.raftkv.application.port.AuditLog;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.access.Role;
+
+/** Access control that requires no credentials. */
+public final class NoAuth implements AccessControl {
+  private final StoreProvider stores;
+  private final Watches watches;
+  private final Auditor audit;
+
+  /**
+   * Creates access control that lets every caller use the stores. The audit log records changes of
+   * the cluster and copies of the state.
+   */
+  public NoAuth(StoreProvider stores, Watches watches, AuditLog audit) {
+    this.stores = stores;
+    this.watches = watches;
+    this.audit = new Auditor(audit);
+  }
+
+  @Override
+  public boolean isEnabled() {
+    return false;
+  }
+
+  @Override
+  public boolean hasAccounts() {
+    return false;
+  }
+
+  @Override
+  public AuthReply authenticate(Credentials credentials, Origin origin) {
+    return new AuthReply.Admitted(new Caller.Unchecked(origin));
+  }
+
+  @Override
+  public AuthReply authenticateFresh(Credentials credentials, Origin origin) {
+    return authenticate(credentials, origin);
+  }
+
+  @Override
+  public AuthReply confirm(Caller caller, Action action) {
+    return new AuthReply.Admitted(caller);
+  }
+
+  @Override
+  public Decision permit(Caller caller, Action action, String object) {
+    if (action.least() == Role.ADMIN) {
+      audit.allowed(caller, Auditor.word(action), object);
+    }
+    return Decision.ALLOWED;
+  }
+
+  @Override
+  public KeyValueStore store(Caller caller) {
+    return stores.forCaller(caller);
+  }
+
+  @Override
+  public Watches watches(Caller caller) {
+    return watches;
+  }
+
+  @Override
+  public Locks locks(Caller caller) {
+    return new KeyLocks(store(caller), watches);
+  }
+}

@@ -1,0 +1,33 @@
+package io.raftkv.application.access;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.domain.shard.ShardMap;
+import java.util.function.Supplier;
+
+/** Provides the key-value store for the requests of a caller. Thread-safe; cheap. */
+@FunctionalInterface
+public interface StoreProvider {
+  /** Returns the store for the caller. Its writes carry the caller's authority and trace. */
+  KeyValueStore forCaller(Caller caller);
+
+  /** Returns the table of shards as this node knows it now. */
+  default ShardMap shards() {
+    return ShardMap.EMPTY;
+  }
+
+  /** Returns the same stores with a table of shards. */
+  default StoreProvider in(Supplier<ShardMap> table) {
+    return new StoreProvider() {
+      @Override
+      public KeyValueStore forCaller(Caller caller) {
+        return StoreProvider.this.forCaller(caller);
+      }
+
+      @Override
+      public ShardMap shards() {
+        return table.get();
+      }
+    };
+  }
+}

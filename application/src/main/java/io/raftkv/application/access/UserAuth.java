@@ -1,0 +1,385 @@
+package io.raftkv.application.access;
+
+import io.raftkv.application.api.AccessControl;
+import io.raftkv.application.api.AuthReply;
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Credentials;
+import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.Locks;
+import io.raftkv.application.api.Origin;
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.Watches;
+import io.raftkv.application.edge.CallerShards;
+import io.raftkv.application.lock.KeyLocks;
+import io.raftkv.application.port.AuditEvent.Verdict;
+import io.raftkv.application.port.AuditLog;
+import io.raftkv.application.port.AuthObserver;
+import io.raftkv.application.port.AuthObserver.Method;
+import io.raftkv.application.port.AuthObserver.Outcome;
+import io.raftkv.application.port.ReadBarrier;
+import io.raftkv.application.port.Tokens;
+import io.raftkv.application.problem.DenialMessages;
+import io.raftkv.application.rooted.Namespace;
+import io.raftkv.application.service.ReadGate;
+import io.raftkv.application.watch.PermittedWatches;
+import io.raftkv.domain.access.AccessPolicy;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.ApiKey;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.access.Credential;
+import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Principal;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.ShardMap;
+import java.time.InstantSource;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * Identifies and judges callers by the directory that this node has applied. Callers need
+ * credentials if the configuration or the directory says so. The directory can change that at any
+ * time, for all nodes.
+ */
+public final class UserAuth implements AccessControl {
+  private static final String AUTHENTICATE = "authenticate";
+  private static final String NO_CREDENTIAL = DenialMessages.of(Denial.NO_CREDENTIAL);
+
+  private final Supplier<AuthState> directory;
+  private final CallerRevalidator callers;
+  private final boolean always;
+  private final Authenticator judge;
+  private final ApiKeyUsage keyUse;
+  private final StoreProvider stores;
+  private final TenantQuotas tenants;
+  private final ReadGate readGate;
+  private final PermittedWatches hub;
+  private final Auditor audit;
+  private final AuthObserver observer;
+  private final InstantSource clock;
+
+  /**
+   * Creates access control.
+   *
+   * @param always whether callers need credentials even if the directory does not demand them
+   * @param directory returns the current directory, which is a new one after a snapshot was
+   *     installed
+   * @param readGate the gate through which this node learns what others have acknowledged; no
+   *     credential is judged before the directory has caught up with the log
+   */
+  public UserAuth(
+      boolean always,
+      Supplier<AuthState> directory,
+      Tokens tokens,
+      ApiKeyUsage keyUse,
+      StoreProvider stores,
+      TenantQuotas tenants,
+      ReadGate readGate,
+      PermittedWatches hub,
+      AuditLog audit,
+      AuthObserver observer,
+      InstantSource clock) {
+    this.always = always;
+    this.directory = directory;
+    this.callers = new CallerRevalidator(directory, clock);
+    this.judge = new Authenticator(directory, tokens, clock);
+    this.keyUse = keyUse;
+    this.stores = stores;
+    this.tenants = tenants;
+    this.readGate = readGate;
+    this.hub = hub;
+    this.audit = new Auditor(audit);
+    this.observer = observer;
+    this.clock = clock;
+  }
+
+  TenantQuotas tenants() {
+    return tenants;
+  }
+
+  Auditor audit() {
+    return audit;
+  }
+
+  @Override
+  public boolean isEnabled() {
+    return always || directory.get().demandsCredentials();
+  }
+
+  @Override
+  public boolean hasAccounts() {
+    return isEnabled();
+  }
+
+  @Override
+  public AuthReply authenticate(Credentials credentials, Origin origin) {
+    return isEnabled()
+        ? authenticate(credentials, origin, false)
+        : open(origin, mayCount(credentials), () -> authenticate(credentials, origin, false));
+  }
+
+  @Override
+  public AuthReply authenticateFresh(Credentials credentials, Origin origin) {
+    return isEnabled()
+        ? authenticate(credentials, origin, true)
+        : open(origin, true, () -> authenticate(credentials, origin, false));
+  }
+
+  /**
+   * Returns whether these credentials could be the reason why the caller is let in, although this
+   * node demands none. Their sender may know from another node that credentials are demanded.
+   */
+  private boolean mayCount(Credentials credentials) {
+    return switch (credentials) {
+      case Credentials.None _, Credentials.Unreadable _ -> false;
+      case Credentials.ApiKey _, Credentials.Bearer _ -> true;
+      // Many clients have a certificate for TLS alone.
+      case Credentials.Certificate _ -> directory.get().hasAdmin();
+    };
+  }
+
+  /**
+   * Lets in a caller who needs no credentials.
+   *
+   * @param fresh whether this node must first learn whether another one has acknowledged that
+   *     credentials are demanded. A node without a leader cannot learn that
+   * @param otherwise returns the reply if credentials are demanded
+   */
+  private AuthReply open(Origin origin, boolean fresh, Supplier<AuthReply> otherwise) {
+    if (!fresh) {
+      return open(origin);
+    }
+    CompletableFuture<AuthReply> reply =
+        readGate
+            .whenReadable(ReadConsistency.LINEARIZABLE)
+            .thenCompose(_ -> settled(isEnabled() ? otherwise.get() : open(origin)));
+    return reply.isDone() && !reply.isCompletedExceptionally()
+        ? reply.join()
+        : new AuthReply.Later(reply);
+  }
+
+  private static CompletableFuture<AuthReply> settled(AuthReply reply) {
+    return reply instanceof AuthReply.Later(var later)
+        ? later
+        : CompletableFuture.completedFuture(reply);
+  }
+
+  private AuthReply open(Origin origin) {
+    long revision = directory.get().revision(); // read first: a concurrent change is judged again
+    return isEnabled()
+        ? rejected(Method.NONE, origin, NO_CREDENTIAL)
+        : new AuthReply.Admitted(new Caller.Unchecked(origin, revision));
+  }
+
+  /**
+   * Judges the credentials by this node's directory. If {@code fresh} is set, or another node may
+   * know more, the reply waits for everything that was acknowledged. Credentials that are certainly
+   * invalid are refused at once if the configuration demands credentials.
+   *
+   * <p>After a start every reply waits until the directory has caught up. Before that, the
+   * directory may contain withdrawn credentials and lack new ones.
+   */
+  private AuthReply authenticate(Credentials credentials, Origin origin, boolean fresh) {
+    if (!readGate.hasCaughtUp()) {
+      return replyAfter(readGate.whenCaughtUp(), () -> replyIfAdmin(credentials, origin));
+    }
+    if (!directory.get().hasAdmin()) {
+      return new AuthReply.Unavailable(Refusal.RECOVERING);
+    }
+    Authenticator.Result judged = judge.judged(credentials);
+    boolean waits =
+        switch (judged) {
+          case Authenticator.Result.Known _ -> fresh;
+          case Authenticator.Result.Uncertain _ -> true;
+          case Authenticator.Result.Refused _ -> !always; // the demand may have ended
+        };
+    return waits
+        ? replyAfter(
+            readGate.whenReadable(ReadConsistency.LINEARIZABLE),
+            () -> isEnabled() ? replyIfAdmin(credentials, origin) : open(origin))
+        : reply(judged, credentials, origin);
+  }
+
+  private AuthReply replyIfAdmin(Credentials credentials, Origin origin) {
+    return directory.get().hasAdmin()
+        ? reply(judge.judged(credentials), credentials, origin)
+        : new AuthReply.Unavailable(Refusal.RECOVERING);
+  }
+
+  /** Replies after the barrier, or at once if the barrier has been reached. */
+  private static AuthReply replyAfter(
+      CompletableFuture<ReadBarrier.Reached> barrier, Supplier<AuthReply> reply) {
+    return barrier.isDone() && !barrier.isCompletedExceptionally()
+        ? unlessRefused(barrier.join(), reply)
+        : new AuthReply.Later(barrier.thenApply(reached -> unlessRefused(reached, reply)));
+  }
+
+  private static AuthReply unlessRefused(ReadBarrier.Reached reached, Supplier<AuthReply> reply) {
+    Refusal refusal = reached.refusal();
+    return refusal == null ? reply.get() : new AuthReply.Unavailable(refusal);
+  }
+
+  @Override
+  public AuthReply confirm(Caller caller, Action action) {
+    boolean fresh = action.least() == Role.ADMIN;
+    return switch (caller) {
+      case Caller.Peer _ -> new AuthReply.Admitted(caller);
+      case Caller.Unchecked(Origin origin, long _) ->
+          open(origin, fresh, () -> rejected(Method.NONE, origin, NO_CREDENTIAL));
+      case Caller.Known known ->
+          fresh
+              ? replyAfter(
+                  readGate.whenReadable(ReadConsistency.LINEARIZABLE), () -> confirmed(known))
+              : confirmed(known);
+    };
+  }
+
+  private AuthReply confirmed(Caller.Known caller) {
+    if (callers.hasExpired(caller)) {
+      return rejected(caller, "the credential has expired");
+    }
+    if (callers.isCurrent(caller)) {
+      return new AuthReply.Admitted(caller);
+    }
+    return switch (callers.refreshed(caller)) {
+      case CallerRevalidator.Refreshed.Valid(Caller now) -> new AuthReply.Admitted(now);
+      case CallerRevalidator.Refreshed.Rejected(Denial why) ->
+          rejected(caller, DenialMessages.of(why));
+    };
+  }
+
+  private AuthReply rejected(Caller.Known caller, String reason) {
+    Method method =
+        switch (caller.principal().actor().credential()) {
+          case Credential.Key _ -> Method.API_KEY;
+          case Credential.Token _ -> Method.TOKEN;
+          case Credential.Certificate _ -> Method.CERTIFICATE;
+        };
+    return rejected(method, caller.origin(), reason);
+  }
+
+  private AuthReply reply(Authenticator.Result judged, Credentials credentials, Origin origin) {
+    return switch (judged) {
+      case Authenticator.Result.Known(Principal principal, long _, long _)
+          when principal.loopbackOnly() && !origin.isLocal() ->
+          rejected(
+              credentials, origin, "the default password works only on the node's own machine");
+      case Authenticator.Result.Known(Principal principal, long revision, long expiresMillis) -> {
+        observer.attempt(method(credentials), Outcome.SUCCESS);
+        noteUse(principal);
+        yield new AuthReply.Admitted(new Caller.Known(principal, revision, expiresMillis, origin));
+      }
+      case Authenticator.Result.Uncertain(String reason) -> rejected(credentials, origin, reason);
+      case Authenticator.Result.Refused(String reason) -> rejected(credentials, origin, reason);
+    };
+  }
+
+  /** Notes the use of an API key that was accepted. Refused keys do not count as used. */
+  private void noteUse(Principal principal) {
+    if (principal.actor().credential() instanceof Credential.Key(UUID id)) {
+      ApiKey key = directory.get().key(id);
+      if (key != null) {
+        keyUse.note(key, clock.millis());
+      }
+    }
+  }
+
+  private AuthReply rejected(Credentials credentials, Origin origin, String reason) {
+    return rejected(method(credentials), origin, reason);
+  }
+
+  private AuthReply rejected(Method method, Origin origin, String reason) {
+    observer.attempt(method, Outcome.FAILURE);
+    audit.record("", Auditor.word(method), origin, AUTHENTICATE, "", Verdict.DENIED, reason);
+    return new AuthReply.Rejected(reason);
+  }
+
+  private static Method method(Credentials credentials) {
+    return switch (credentials) {
+      case Credentials.None _, Credentials.Unreadable _ -> Method.NONE;
+      case Credentials.ApiKey _ -> Method.API_KEY;
+      case Credentials.Bearer _ -> Method.TOKEN;
+      case Credentials.Certificate _ -> Method.CERTIFICATE;
+    };
+  }
+
+  @Override
+  public Decision permit(Caller caller, Action action, String object) {
+    Decision decision =
+        switch (caller) {
+          case Caller.Known known -> decide(known, action);
+          case Caller.Peer _ ->
+              action == Action.MANAGE_CLUSTER || !isEnabled()
+                  ? Decision.ALLOWED
+                  : new Decision.Denied(Denial.ROLE);
+          case Caller.Unchecked _ ->
+              isEnabled() ? new Decision.Denied(Denial.NO_USER) : Decision.ALLOWED;
+        };
+    String word = Auditor.word(action);
+    if (decision instanceof Decision.Denied(Denial why)) {
+      audit.denied(caller, word, object, why);
+    } else if (action.least() == Role.ADMIN) {
+      audit.allowed(caller, word, object);
+    }
+    return decision;
+  }
+
+  @Override
+  public KeyValueStore store(Caller caller) {
+    return Namespace.of(caller.root()).over(guarded(caller));
+  }
+
+  @Override
+  public ShardMap shards() {
+    return stores.shards();
+  }
+
+  @Override
+  public boolean hasRoots() {
+    return directory.get().hasRoots();
+  }
+
+  @Override
+  public long bytesOutside(KeyRange roots) {
+    return tenants.bytesOutside(roots);
+  }
+
+  /**
+   * Decides as the policy does, but lets a user compact a shard that is its own. A tenant may not
+   * read metrics, which are about all shards.
+   */
+  Decision decide(Caller caller, Action action) {
+    if (action == Action.READ_METRICS && new CallerShards(caller, shards()).isTenant()) {
+      return new Decision.Denied(Denial.SCOPE);
+    }
+    return action == Action.COMPACT && new CallerShards(caller, shards()).mayCompact()
+        ? Decision.ALLOWED
+        : AccessPolicy.decide(caller.rights(), action);
+  }
+
+  /** Returns the store with its own keys, whatever the caller takes for the root. */
+  KeyValueStore guarded(Caller caller) {
+    return new AuthorizingStore(stores.forCaller(caller), caller, this);
+  }
+
+  @Override
+  public Watches watches(Caller caller) {
+    Key root = caller.root();
+    PermittedWatches counted = root == null ? hub : new CountedWatches(hub, tenants, root);
+    return Namespace.of(root).over(counted.under(() -> new CallerWatchPermit(caller, this)));
+  }
+
+  @Override
+  public Locks locks(Caller caller) {
+    return new AuthorizingLocks(new KeyLocks(store(caller), watches(caller)), caller, this);
+  }
+
+  /** Returns the judge of callers who were admitted earlier. */
+  CallerRevalidator callers() {
+    return callers;
+  }
+}

@@ -1,0 +1,46 @@
+package io.raftkv.application.lock;
+
+import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.LockReply;
+import io.raftkv.application.api.Locks.Contender;
+import io.raftkv.application.api.Locks.Queue;
+import io.raftkv.application.api.Watches;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.state.KeyChange.Kind;
+import java.time.Duration;
+import java.util.Set;
+
+/** A request that waits until a queue has another first contender. */
+final class LeaderChangeWaiter extends LockQueueWaiter<Queue> {
+  private final Key name;
+  private final long known;
+
+  /** Creates the request. The caller knows the first contender with this revision. */
+  LeaderChangeWaiter(
+      KeyValueStore store, Watches watches, Timer timer, Key name, long known, Duration wait) {
+    super(store, watches, timer, name, wait);
+    this.name = name;
+    this.known = known;
+  }
+
+  @Override
+  void start() {
+    look();
+  }
+
+  @Override
+  void seen(Queue queue) {
+    Contender first = queue.first();
+    if (isLate() || (first == null ? 0 : first.revision()) != known) {
+      settle(new LockReply.Done<>(queue));
+    } else if (first == null) {
+      watch(KeyRange.prefix(LockQueueReader.prefix(name)), Set.of(Kind.PUT), queue.revision());
+    } else {
+      watch(KeyRange.of(first.key()), Set.of(), queue.revision());
+    }
+  }
+
+  @Override
+  void leave() {}
+}

@@ -1,0 +1,172 @@
+package io.raftkv.application.lock;
+
+import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.Locks.Contender;
+import io.raftkv.application.api.Locks.Queue;
+import io.raftkv.application.api.PageQuery;
+import io.raftkv.application.api.PageReply;
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.ReadFailure;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.state.KeyEntry;
+import io.raftkv.domain.state.VersionedValue;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the contenders for one name. */
+final class LockQueueReader {
+  /** The most keys that one thread visits without a break for other work. */
+  private static final int PAGE_KEYS = 1_000;
+
+  /** The most digits of a lease's id, which is a positive number of 64 bits. */
+  private static final int DIGITS_MAX = 16;
+
+  private static final Comparator<Contender> ORDER =
+      Comparator.comparingLong(Contender::token).thenComparing(Contender::key);
+
+  private final KeyValueStore store;
+  private final byte[] prefix;
+  private final List<KeyRange> ranges;
+
+  LockQueueReader(KeyValueStore store, Key name) {
+    this.store = store;
+    this.prefix = prefix(name);
+    // The keys of other names, and of data below this name, are left out where that is cheap.
+    this.ranges = List.of(between('1', '9'), between('a', 'f'));
+  }
+
+  /** Returns the range from the first possible contender to the last. */
+  KeyRange span() {
+    return between('1', 'f');
+  }
+
+  /** Returns the beginning of the keys of all contenders. */
+  static byte[] prefix(Key name) {
+    return joined(name.toByteArray(), "/");
+  }
+
+  /** Returns the key of a contender. */
+  static Key key(Key name, long lease) {
+    return Key.wrap(joined(prefix(name), Long.toHexString(lease)));
+  }
+
+  /**
+   * Returns the name for which a key contends, or null if it is an ordinary key. The key must be
+   * attached to the lease that it names, because ordinary keys such as users/42 have the same form.
+   */
+  static @Nullable Key nameOf(KeyEntry entry) {
+    long lease = entry.versioned().lease();
+    if (lease == Command.NO_LEASE) {
+      return null;
+    }
+    int length = entry.key().size() - 1 - Long.toHexString(lease).length();
+    if (length < 1) {
+      return null;
+    }
+    Key name = Key.wrap(Arrays.copyOf(entry.key().toByteArray(), length));
+    return key(name, lease).equals(entry.key()) ? name : null;
+  }
+
+  private static byte[] joined(byte[] start, String end) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    bytes.writeBytes(start);
+    bytes.writeBytes(end.getBytes(StandardCharsets.US_ASCII));
+    return bytes.toByteArray();
+  }
+
+  private KeyRange between(char first, char last) {
+    return new KeyRange(
+        Key.wrap(joined(prefix, String.valueOf(first))),
+        true,
+        Key.wrap(joined(prefix, String.valueOf((char) (last + 1)))),
+        false);
+  }
+
+  /** The result of a reading. */
+  sealed interface Reading {
+    /** The queue was read. */
+    record Read(Queue queue) implements Reading {}
+
+    /** The queue was not read. */
+    record Failed(ReadFailure why) implements Reading {}
+  }
+
+  /** Reads the queue after everything that was acknowledged before the call. */
+  CompletableFuture<Reading> read() {
+    return read(ranges, 0, new ArrayList<>());
+  }
+
+  private CompletableFuture<Reading> read(
+      List<KeyRange> left, long revision, List<Contender> found) {
+    // Later pages need no barrier: this node has applied their revision already.
+    ReadConsistency consistency =
+        revision == 0 ? ReadConsistency.LINEARIZABLE : ReadConsistency.STALE;
+    return store
+        .scan(new PageQuery(left, revision, false, PAGE_KEYS, Long.MAX_VALUE, consistency))
+        .thenCompose(
+            reply ->
+                switch (reply) {
+                  case PageReply.Page page -> next(left, page, found);
+                  case ReadFailure why ->
+                      CompletableFuture.completedFuture(new Reading.Failed(why));
+                });
+  }
+
+  private CompletableFuture<Reading> next(
+      List<KeyRange> left, PageReply.Page page, List<Contender> found) {
+    page.entries().forEach(entry -> addContender(entry, found));
+    if (page.hasMore()) {
+      Key last = page.entries().getLast().key();
+      List<KeyRange> rest =
+          left.stream()
+              .map(range -> range.from(last, false))
+              .filter(range -> !range.isEmpty())
+              .toList();
+      return CompletableFuture.supplyAsync(() -> rest)
+          .thenCompose(ranges -> read(ranges, page.storeRevision(), found));
+    }
+    found.sort(ORDER);
+    return CompletableFuture.completedFuture(
+        new Reading.Read(new Queue(page.storeRevision(), found)));
+  }
+
+  private void addContender(KeyEntry entry, List<Contender> found) {
+    long lease = lease(entry.key());
+    if (lease > 0) {
+      VersionedValue versioned = entry.versioned();
+      found.add(
+          new Contender(
+              entry.key(),
+              lease,
+              versioned.createRevision(),
+              versioned.modRevision(),
+              versioned.value()));
+    }
+  }
+
+  /** Returns the lease in the name of a contender's key, or 0 if the key has another form. */
+  private long lease(Key key) {
+    byte[] bytes = key.toByteArray();
+    int digits = bytes.length - prefix.length;
+    if (digits < 1 || digits > DIGITS_MAX || bytes[prefix.length] == '0') {
+      return 0;
+    }
+    long lease = 0;
+    for (int i = prefix.length; i < bytes.length; i++) {
+      int digit = bytes[i] >= 'a' ? bytes[i] - 'a' + 10 : bytes[i] - '0';
+      if (digit < 0 || digit > 15 || (bytes[i] < 'a' && digit > 9)) {
+        return 0;
+      }
+      lease = lease << 4 | digit;
+    }
+    return lease;
+  }
+}

@@ -1,0 +1,85 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.OrderedTxnReply;
+import io.raftkv.application.api.Transaction;
+import io.raftkv.application.api.TxnReply;
+import io.raftkv.application.visit.KvRequest;
+import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.state.DryRun;
+import io.raftkv.domain.state.KeyEntry;
+import io.raftkv.domain.state.VersionedValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * Replaces the revision of a rehearsal in a reply by the revisions at which the groups have
+ * written.
+ *
+ * @param home the revision of the reply as a whole
+ * @param ofKey the revision at which the group of a key has written
+ */
+record CommitRevisions(DryRun rehearsal, long home, ToLongFunction<Key> ofKey) {
+  ShardResponse reply(KvRequest.Write call) {
+    ShardResponse reply = KvRequests.reply(call, rehearsal.outcome(), rehearsal);
+    return switch (reply) {
+      case ShardResponse.Written _, ShardResponse.RangeDeleted _ ->
+          KvRequests.reply(call, rehearsal.outcome().at(home), rehearsal);
+      case ShardResponse.Ran(TxnReply.Done done) when call instanceof KvRequest.Txn run ->
+          new ShardResponse.Ran(in(done, run.transaction()));
+      case ShardResponse.Ran(TxnReply.Unread(_, String why)) ->
+          new ShardResponse.Ran(new TxnReply.Unread(home, why));
+      case ShardResponse.RanOrdered(OrderedTxnReply.Done(_, var chosen)) ->
+          new ShardResponse.RanOrdered(new OrderedTxnReply.Done(home, in(chosen)));
+      case ShardResponse.RanOrdered(OrderedTxnReply.Unread(_, String why)) ->
+          new ShardResponse.RanOrdered(new OrderedTxnReply.Unread(home, why));
+      default -> reply;
+    };
+  }
+
+  private TxnReply in(TxnReply.Done done, Transaction transaction) {
+    List<TxnReply.Result> results = new ArrayList<>(done.results());
+    for (int i = 0; i < results.size(); i++) {
+      if (results.get(i) instanceof TxnReply.Result.Read(VersionedValue found) && found != null) {
+        results.set(
+            i,
+            new TxnReply.Result.Read(in(transaction.chosen(done.succeeded()).get(i).key(), found)));
+      }
+    }
+    return new TxnReply.Done(home, done.succeeded(), results);
+  }
+
+  private OrderedTxnReply.Chosen in(OrderedTxnReply.Chosen chosen) {
+    return new OrderedTxnReply.Chosen(
+        chosen.succeeded(), chosen.results().stream().map(this::in).toList());
+  }
+
+  private OrderedTxnReply.Result in(OrderedTxnReply.Result result) {
+    return switch (result) {
+      case OrderedTxnReply.Result.Nested(var inner) -> new OrderedTxnReply.Result.Nested(in(inner));
+      case OrderedTxnReply.Result.Read(var entries, boolean hasMore, long total) ->
+          new OrderedTxnReply.Result.Read(
+              entries.stream()
+                  .map(entry -> new KeyEntry(entry.key(), in(entry.key(), entry.versioned())))
+                  .toList(),
+              hasMore,
+              total);
+      default -> result;
+    };
+  }
+
+  private VersionedValue in(Key key, VersionedValue found) {
+    if (!rehearsal.isOwn(found.modRevision())) {
+      return found;
+    }
+    long revision = ofKey.applyAsLong(key);
+    return VersionedValue.copy(
+        found.value(),
+        found.version(),
+        rehearsal.isOwn(found.createRevision()) ? revision : found.createRevision(),
+        revision,
+        found.deadlineMillis(),
+        found.lease());
+  }
+}

@@ -1,0 +1,235 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.RangeDeletion;
+import io.raftkv.application.api.RangeDeletionReply;
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.visit.KvRequest;
+import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardMap;
+import io.raftkv.domain.state.KeyEntry;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The deletion of ranges in steps, one shard after the other.
+ *
+ * <p>Only the last part carries the request's id. So a group that remembers the id proves that the
+ * whole deletion is complete, wherever the keys are by now. Each earlier part has an id of its own,
+ * by which a retry of an unfinished deletion skips it. A {@link DeletionRecord} stops the parts of
+ * other attempts that are still under way.
+ */
+final class MultiShardDelete {
+  private final WriteRouter delivery;
+  private final RangeDeletion deletion;
+  private final @Nullable RequestId id;
+  private final List<KeyEntry> previous = new ArrayList<>();
+  private List<KeyRange> left;
+  private boolean hasAllPrevious = true;
+  private boolean isKnownAsUnfinished;
+  private boolean allKnowFences;
+  private long deleted;
+  private long revision;
+
+  MultiShardDelete(WriteRouter delivery, RangeDeletion deletion, @Nullable RequestId id) {
+    this.delivery = delivery;
+    this.deletion = deletion;
+    this.id = id;
+    this.left = deletion.ranges();
+  }
+
+  /** Deletes the keys that are left. Each attempt that deletes some gets its full time anew. */
+  CompletableFuture<RangeDeletionReply> run() {
+    long before = deleted;
+    return new RetryBudget(delivery.groups())
+        .untilFound(this::deleteNextPart)
+        .thenCompose(
+            reply -> {
+              WriteReply why = reply.failure();
+              if (why == null
+                  ? !left.isEmpty()
+                  : reply.refusal() == Refusal.MOVED && deleted > before) {
+                return run();
+              }
+              return why == null
+                  ? complete()
+                  : CompletableFuture.completedFuture(new RangeDeletionReply.Stopped(deleted, why));
+            });
+  }
+
+  private CompletableFuture<RangeDeletionReply> complete() {
+    previous.sort(Comparator.comparing(KeyEntry::key));
+    RangeDeletionReply.Done done =
+        new RangeDeletionReply.Done(revision, deleted, List.copyOf(previous), hasAllPrevious);
+    return id == null
+        ? CompletableFuture.completedFuture(done)
+        : new DeletionRecord(delivery, deletion.ranges(), id, done).spread();
+  }
+
+  private CompletableFuture<ShardResponse> deleteNextPart() {
+    ShardMap map = delivery.groups().map();
+    List<ShardSpan> parts = partsLeft(map);
+    if (id != null && parts.size() > 1 && !isKnownAsUnfinished) {
+      return prepare(id)
+          .thenCompose(
+              known -> {
+                ShardResponse reply = KvRequests.recalled(call(left, id), known);
+                isKnownAsUnfinished = reply == null;
+                return reply == null
+                    ? deleteNextPart()
+                    : CompletableFuture.completedFuture(noted(reply, List.of()));
+              });
+    }
+    ShardSpan part = parts.getFirst();
+    RequestId ofPart = id == null || parts.size() == 1 ? id : idOf(part, id, map);
+    return delivery
+        .attempt(call(part.ranges(), ofPart))
+        .thenApply(reply -> noted(reply, parts.subList(1, parts.size())));
+  }
+
+  /**
+   * Returns the parts that are left. A shard that is filling goes with its source, so that the same
+   * group comes last even if the split is given up.
+   */
+  private List<ShardSpan> partsLeft(ShardMap map) {
+    ToLongFunction<ShardSpan> group =
+        part -> {
+          Shard shard = part.shard();
+          return shard != null && shard.isMoving() ? shard.source() : part.group();
+        };
+    List<Long> order =
+        ShardSpan.byShard(deletion.ranges(), map).stream().map(group::applyAsLong).toList();
+    return ShardSpan.byShard(left, map).stream()
+        .sorted(Comparator.comparingInt(part -> order.indexOf(group.applyAsLong(part))))
+        .toList();
+  }
+
+  private KvRequest.DeleteRange call(List<KeyRange> ranges, @Nullable RequestId callId) {
+    long room = deletion.previousBytes();
+    for (KeyEntry entry : previous) {
+      room -= entry.versioned().value().size();
+    }
+    // Only the outcome of the whole request counts the keys of earlier parts.
+    boolean isLast = id != null && id.equals(callId);
+    RequestId partOf = isLast || !allKnowFences ? null : id;
+    return new KvRequest.DeleteRange(
+        new RangeDeletion(ranges, 0, Math.max(0, room), isLast ? deleted : 0, partOf), callId);
+  }
+
+  /** Notes what was deleted, and returns the reply. */
+  private ShardResponse noted(ShardResponse reply, List<ShardSpan> rest) {
+    switch (((ShardResponse.RangeDeleted) reply).reply()) {
+      case RangeDeletionReply.Stopped(long keys, _) -> {
+        add(keys, List.of());
+        isKnownAsUnfinished = false; // another attempt may have completed the deletion
+      }
+      case RangeDeletionReply.Done done -> {
+        add(done.keys(), done.previous());
+        revision = done.revision();
+        left = KeyRanges.of(rest.stream().flatMap(part -> part.ranges().stream()).toList()).parts();
+      }
+    }
+    return reply;
+  }
+
+  private void add(long keys, List<KeyEntry> values) {
+    deleted += keys;
+    previous.addAll(values);
+    hasAllPrevious &= deletion.previousBytes() == 0 || values.size() == keys;
+  }
+
+  /**
+   * Finds out whether the parts may have fences, and then recalls the request. A shard knows only
+   * the versions of its own replicas, and would take a format that other nodes cannot read.
+   */
+  private CompletableFuture<ShardResponse.StoredOutcome> prepare(RequestId request) {
+    return DeletionRecord.checkVersions(delivery.groups())
+        .thenCompose(
+            reply -> {
+              allKnowFences = reply instanceof WriteReply.Applied;
+              Refusal why = reply instanceof WriteReply.Refused no ? no.why() : Refusal.TIMED_OUT;
+              return allKnowFences || why == Refusal.UPGRADING ? recall(request) : refused(why);
+            });
+  }
+
+  /**
+   * Asks whether an earlier attempt has completed the deletion. No holder can refuse a stale table
+   * here, so the table catches up first.
+   */
+  private CompletableFuture<ShardResponse.StoredOutcome> recall(RequestId request) {
+    LocalReplicas groups = delivery.groups();
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached ->
+                reached.refusal() == null
+                    ? WriteRoute.of(deletion.ranges(), groups)
+                        .thenCompose(route -> recall(route, request))
+                    : refused(reached.refusal()));
+  }
+
+  private CompletableFuture<ShardResponse.StoredOutcome> recall(
+      WriteRoute route, RequestId request) {
+    if (route.refusal() != null) {
+      return refused(route.refusal());
+    }
+    List<Long> holders = List.copyOf(route.holders().keySet());
+    Map<Long, Long> asked = new HashMap<>(route.former());
+    // If no keys have moved, only the last group counts. Older nodes give the id to all parts.
+    for (long group : asked.isEmpty() ? List.of(holders.getLast()) : holders) {
+      asked.put(group, WriteRoute.LATEST);
+    }
+    return WriteRoute.ask(asked, delivery.groups(), delivery.sender(), request);
+  }
+
+  private static CompletableFuture<ShardResponse.StoredOutcome> refused(Refusal why) {
+    return CompletableFuture.completedFuture(new ShardResponse.StoredOutcome(null, why));
+  }
+
+  /**
+   * Returns the id of a part that is not the last. It depends on the borders of the part's shard,
+   * so that a group never takes other keys for deleted. It does not depend on the request's own
+   * ranges, because each new name takes the place of a client.
+   */
+  private RequestId idOf(ShardSpan part, RequestId request, ShardMap map) {
+    Shard own = part.shard();
+    Stream<Shard> bordering =
+        own != null
+            ? Stream.of(own)
+            : deletion.ranges().stream().flatMap(range -> map.touching(range).stream()).distinct();
+    String text =
+        request.client()
+            + (own == null ? " outside " : " inside ")
+            + bordering.map(shard -> borders(shard.range())).collect(Collectors.joining(" "));
+    return new RequestId(
+        "part:" + UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8)),
+        request.sequence());
+  }
+
+  private static String borders(KeyRange range) {
+    return hex(range.from()) + range.fromInclusive() + "-" + hex(range.to()) + range.toInclusive();
+  }
+
+  private static String hex(@Nullable Key key) {
+    return key == null ? "" : HexFormat.of().formatHex(key.toByteArray());
+  }
+}

@@ -1,0 +1,112 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.PageQuery;
+import io.raftkv.application.api.PageReply;
+import io.raftkv.application.api.ReadFailure;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.visit.KvRequest;
+import io.raftkv.application.visit.RequestContext;
+import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.state.KeyEntry;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The reading of one page from several shards, in the order of the keys. The keys of each shard are
+ * read at one revision of that shard.
+ */
+final class MultiShardScan {
+  private final LocalReplicas groups;
+  private final RequestContext sender;
+  private final PageQuery query;
+
+  private final List<KeyEntry> entries = new ArrayList<>();
+  private final Map<Long, Long> revisions = new HashMap<>(); // at which the groups are read
+  private long bytes;
+  private long total;
+  private boolean hasMore;
+  private long readAt;
+  private long current;
+
+  MultiShardScan(LocalReplicas groups, RequestContext sender, PageQuery query) {
+    this.groups = groups;
+    this.sender = sender;
+    this.query = query;
+  }
+
+  CompletableFuture<PageReply> run(List<ShardSpan> parts) {
+    // The query's revision counts only in the shard where the page begins.
+    revisions.put(firstGroup(parts), query.revision());
+    return next(query.reverse() ? parts.reversed() : parts);
+  }
+
+  private CompletableFuture<PageReply> next(List<ShardSpan> parts) {
+    if (parts.isEmpty() || (hasMore && !query.counts())) {
+      return CompletableFuture.completedFuture(
+          new PageReply.Page(entries, hasMore, revisionOfNextPage(), total, current));
+    }
+    return read(parts.getFirst())
+        .thenCompose(
+            reply ->
+                switch (reply) {
+                  case PageReply.Page page -> {
+                    revisions.put(parts.getFirst().group(), page.storeRevision());
+                    add(page);
+                    yield next(parts.subList(1, parts.size()));
+                  }
+                  case ReadFailure.Compacted _ when query.revision() == 0 ->
+                      CompletableFuture.completedFuture(new ReadFailure.Refused(Refusal.MOVED));
+                  case ReadFailure failure -> CompletableFuture.completedFuture(failure);
+                });
+  }
+
+  private void add(PageReply.Page page) {
+    total += page.total();
+    current = page.currentRevision();
+    boolean isFull = hasMore || entries.size() == query.limit() || bytes >= query.valueBytes();
+    if (isFull && !entries.isEmpty()) {
+      hasMore |= !page.entries().isEmpty();
+      return;
+    }
+    if (!page.entries().isEmpty() || entries.isEmpty()) {
+      readAt = page.storeRevision();
+    }
+    entries.addAll(page.entries());
+    page.entries().forEach(entry -> bytes += entry.versioned().value().size());
+    hasMore = page.hasMore();
+  }
+
+  private CompletableFuture<PageReply> read(ShardSpan part) {
+    PageQuery here =
+        new PageQuery(
+            part.ranges(),
+            revisions.getOrDefault(part.group(), 0L),
+            query.reverse(),
+            query.limit() == Integer.MAX_VALUE
+                ? query.limit()
+                : Math.max(1, query.limit() - entries.size()),
+            Math.max(0, query.valueBytes() - bytes),
+            query.consistency(),
+            query.counts());
+    return new ReadRouter(groups, sender)
+        .read(part.shard(), new KvRequest.Scan(here))
+        .thenApply(reply -> ((ShardResponse.Listed) reply).reply());
+  }
+
+  /** Returns the revision of the shard in which the next page begins. */
+  private long revisionOfNextPage() {
+    if (!hasMore || revisions.size() == 1) {
+      return readAt;
+    }
+    List<KeyRange> rest = query.rangesAfter(entries.getLast().key());
+    return revisions.getOrDefault(firstGroup(ShardSpan.of(rest, groups.map())), readAt);
+  }
+
+  private long firstGroup(List<ShardSpan> parts) {
+    return (query.reverse() ? parts.getLast() : parts.getFirst()).group();
+  }
+}

@@ -1,0 +1,64 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.visit.KvRequest;
+import io.raftkv.application.visit.RequestContext;
+import io.raftkv.application.visit.ShardRequest;
+import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.TransferredKey;
+import java.util.concurrent.CompletableFuture;
+
+/** A group to which requests can go, whether this node takes part in it or not. Thread-safe. */
+sealed interface ShardHandle permits LocalShard, RemoteShard {
+  /** Returns the id of the shard; 0 for the first group. */
+  long id();
+
+  /** Reads keys. The reply tells which state of the users and their rights the group knew. */
+  CompletableFuture<ShardResponse> read(RequestContext sender, KvRequest.Read call);
+
+  /**
+   * Writes keys, once the group has copies of the leases that the write names.
+   *
+   * @param nextAttempt as in {@link ShardRequest.Execute}
+   */
+  CompletableFuture<ShardResponse> write(
+      RequestContext sender, KvRequest.Write call, long nextAttempt);
+
+  /** Makes a write that has no id, so that earlier moves do not matter. */
+  default CompletableFuture<ShardResponse> write(RequestContext sender, KvRequest.Write call) {
+    return write(sender, call, 0);
+  }
+
+  /** Applies a command of the store itself, which does no harm if it arrives twice. */
+  CompletableFuture<WriteReply> submit(Command.Internal command);
+
+  /** Takes a step of a transaction over several shards, other than the first. */
+  default CompletableFuture<WriteReply> submit(TwoPhaseCommand step) {
+    return submit(new Command.TwoPhaseOp(step));
+  }
+
+  /**
+   * Brings the group's directory up to this revision of the first group's, by the entries that
+   * differ. Returns whether the group has reached the revision.
+   */
+  CompletableFuture<Boolean> amendDirectory(long revision);
+
+  /** Claims keys. The reply is {@code Prepared}, or has the reason why it is not. */
+  CompletableFuture<ShardResponse> claim(ShardRequest.PrepareAndRead question);
+
+  /** Returns the outcome of a request that the group has applied before. */
+  CompletableFuture<ShardResponse.StoredOutcome> recall(ShardRequest.LookupOutcome question);
+
+  /** Returns whether the group serves the keys now. */
+  CompletableFuture<ShardResponse.Ownership> holds(KeyRange keys);
+
+  /** Returns keys that are attached to a lease; to any lease if the id is 0. */
+  CompletableFuture<ShardResponse.Keys> leased(long lease, KeyRanges within, int keysAtMost);
+
+  /** Ends the copy of the lease, and returns the number of keys that left with it. */
+  CompletableFuture<Integer> endCopy(TransferredKey.LeaseCopy lease);
+}

@@ -1,0 +1,87 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.visit.FeedRequest;
+import io.raftkv.application.visit.ImageRequest;
+import io.raftkv.application.visit.KvRequest;
+import io.raftkv.application.visit.RequestContext;
+import io.raftkv.application.visit.ShardRequest;
+import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.application.visit.StatsRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Answers nodes that lack the replica of a shard that this node has. The other node has admitted
+ * the client, and judges what the client may see. Thread-safe; does not block.
+ */
+public final class ShardServer {
+  private static final ShardResponse ABSENT = new ShardResponse.NoReplica();
+
+  /** The greatest size of the keys in one answer. A message between nodes has 64 MiB at most. */
+  private static final long KEY_BYTES_MAX = 60L << 20;
+
+  /** The most that a transaction reads for another node. A message between nodes has 64 MiB. */
+  private static final long READ_BYTES_MAX = 40L << 20;
+
+  private final LocalReplicas groups;
+  private final RangeFeedServer watches;
+  private final PinnedImages images;
+
+  /** Creates the reception of the groups of this node. */
+  public ShardServer(LocalReplicas groups, RangeFeedServer watches) {
+    this.groups = groups;
+    this.watches = watches;
+    this.images = new PinnedImages(groups, PinnedImages.KEPT);
+  }
+
+  /** Answers a question. */
+  public CompletableFuture<ShardResponse> answer(ShardRequest visit) {
+    Group group = visit.shard() == 0 ? groups.first() : groups.of(visit.shard());
+    if (group == null
+        || !(needsKeys(visit.question()) ? ShardSpan.isReady(group) : ShardSpan.takesPart(group))) {
+      return CompletableFuture.completedFuture(ABSENT);
+    }
+    LocalShard place = new LocalShard(groups, visit.shard(), group);
+    return switch (visit.question()) {
+      case ShardRequest.Execute(
+              RequestContext sender,
+              KvRequest.OrderedTxn(var txn, var id),
+              long nextAttempt) ->
+          place.write(
+              sender, new KvRequest.OrderedTxn(txn.readingAtMost(READ_BYTES_MAX), id), nextAttempt);
+      case ShardRequest.Execute(RequestContext sender, KvRequest.Write call, long nextAttempt) ->
+          place.write(sender, call, nextAttempt);
+      case ShardRequest.Execute(RequestContext sender, KvRequest.Read call, _) ->
+          place.read(sender, call);
+      case ShardRequest.LookupOutcome question -> place.recall(question).thenApply(reply -> reply);
+      case ShardRequest.PrepareAndRead question -> place.claim(question);
+      case ShardRequest.CheckOwnership(var keys) -> place.holds(keys).thenApply(reply -> reply);
+      case ShardRequest.ListLeaseKeys(long lease, var within, int keysAtMost) ->
+          place.leased(lease, within, keysAtMost).thenApply(ShardServer::bounded);
+      case ShardRequest.EndCopy(var lease) ->
+          place.endCopy(lease).thenApply(ShardResponse.CopyEnded::new);
+      case ShardRequest.Propose(var command) ->
+          place.submit(command).thenApply(ShardResponse.Written::new);
+      case ShardRequest.SyncAuthState(long revision) ->
+          place.amendDirectory(revision).thenApply(done -> new ShardResponse.Ownership(done, null));
+      case StatsRequest question -> groups.distant().survey().answer(place, question);
+      case ImageRequest question -> images.answer(group, question);
+      case FeedRequest question -> watches.answer(visit.shard(), question);
+    };
+  }
+
+  private static ShardResponse bounded(ShardResponse.Keys reply) {
+    return reply.keys().stream().mapToLong(key -> 8 + key.size()).sum() > KEY_BYTES_MAX
+        ? new ShardResponse.Keys(List.of(), Refusal.TOO_LARGE)
+        : reply;
+  }
+
+  /** Returns whether the group of a new shard must not answer the question yet. */
+  private static boolean needsKeys(ShardRequest.Body question) {
+    return question instanceof ShardRequest.Execute
+        || question instanceof ImageRequest
+        || question instanceof FeedRequest;
+  }
+}

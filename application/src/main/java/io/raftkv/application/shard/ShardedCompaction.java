@@ -1,0 +1,108 @@
+package io.raftkv.application.shard;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.PageQuery;
+import io.raftkv.application.api.PageReply;
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.edge.CallerShards;
+import io.raftkv.application.visit.KvRequest;
+import io.raftkv.application.visit.RequestContext;
+import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+
+/**
+ * The requests of one caller that drop history. A revision does not say which shard has counted it.
+ * So a shard that is {@linkplain CallerShards#isSetApart set apart} is compacted only by its own
+ * user, or by a revision that no other group has reached.
+ */
+record ShardedCompaction(LocalReplicas groups, Caller caller) {
+  CompletableFuture<ShardResponse> run(KvRequest.Write call) {
+    ShardMap map = groups.map();
+    if (map.live().isEmpty() && caller.rights().role() == Role.ADMIN) {
+      return LocalShard.first(groups).write(RequestContext.of(caller), call);
+    }
+    Shard own = new CallerShards(caller, map).ownShard();
+    if (own != null) {
+      return new RetryBudget(groups).untilFound(() -> write(own, call));
+    }
+    if (caller.rights().role() != Role.ADMIN) { // its shard has just changed
+      return CompletableFuture.completedFuture(call.failed(new WriteReply.Denied(Denial.ROLE)));
+    }
+    List<Shard> filled =
+        map.live().stream().filter(shard -> shard.stage() != Shard.Stage.FILLING).toList();
+    if (!(call instanceof KvRequest.Compact compact)) {
+      return writeAll(
+          filled, call, (one, other) -> isCompacted(one) && !isCompacted(other) ? other : one);
+    }
+    Predicate<Shard> isApart = shard -> CallerShards.isSetApart(shard, map);
+    return writeAll(
+            filled.stream().filter(isApart.negate()).toList(),
+            call,
+            (one, other) -> !isCompacted(one) && !isAhead(other) ? other : one)
+        .thenCompose(
+            reply ->
+                isAhead(reply)
+                    ? compactSole(filled.stream().filter(isApart).toList(), compact, reply)
+                    : CompletableFuture.completedFuture(reply));
+  }
+
+  private CompletableFuture<ShardResponse> write(Shard shard, KvRequest.Write call) {
+    return ShardSpan.own(shard, groups).write(RequestContext.of(caller), call);
+  }
+
+  /** Sends the call to the first group and to the shards, and chooses one of the replies. */
+  private CompletableFuture<ShardResponse> writeAll(
+      List<Shard> shards, KvRequest.Write call, BinaryOperator<ShardResponse> choice) {
+    CompletableFuture<ShardResponse> reply =
+        LocalShard.first(groups).write(RequestContext.of(caller), call);
+    for (Shard shard : shards) {
+      reply = reply.thenCombine(write(shard, call), choice);
+    }
+    return reply;
+  }
+
+  /** Compacts the shard that has reached the revision, if all others say that they have not. */
+  private CompletableFuture<ShardResponse> compactSole(
+      List<Shard> shards, KvRequest.Compact call, ShardResponse otherwise) {
+    KvRequest.Scan nothing =
+        new KvRequest.Scan(new PageQuery(List.of(), 0, false, 1, 0, ReadConsistency.LINEARIZABLE));
+    CompletableFuture<List<Shard>> possible =
+        CompletableFuture.completedFuture(new ArrayList<>(shards));
+    for (Shard shard : shards) {
+      possible =
+          possible.thenCombine(
+              ShardSpan.own(shard, groups).read(RequestContext.of(caller), nothing),
+              (left, reply) -> {
+                if (reply instanceof ShardResponse.Listed(PageReply.Page page, _)
+                    && page.currentRevision() < call.revision()) {
+                  left.remove(shard);
+                }
+                return left;
+              });
+    }
+    return possible.thenCompose(
+        left ->
+            left.size() == 1
+                ? write(left.getFirst(), call)
+                : CompletableFuture.completedFuture(otherwise));
+  }
+
+  private static boolean isCompacted(ShardResponse reply) {
+    return reply instanceof ShardResponse.Written(WriteReply.Applied(Outcome.Compacted _));
+  }
+
+  /** Returns whether the revision is ahead of the group. */
+  private static boolean isAhead(ShardResponse reply) {
+    return reply instanceof ShardResponse.Written(WriteReply.Applied(Outcome.RevisionNotReached _));
+  }
+}

@@ -1,0 +1,63 @@
+package io.raftkv.application.watch;
+
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.Lease;
+import io.raftkv.domain.state.VersionedValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes every change to a listener, and runs an action whenever readers can see a new state.
+ * Thread-safe.
+ */
+public final class ChangePublisher implements ChangeListener {
+  private final ChangeListener changes;
+  private volatile ChangeListener leases = ChangeListener.NONE;
+  private volatile @Nullable Runnable action;
+
+  /** Creates a publication that has no action yet. */
+  public ChangePublisher(ChangeListener changes) {
+    this.changes = changes;
+  }
+
+  /** Sets the action. It runs on the apply thread, and must neither block nor throw. */
+  public void onPublished(Runnable newAction) {
+    action = newAction;
+  }
+
+  /** Sets the listener that is told the changes of leases. */
+  public void onLeases(ChangeListener listener) {
+    leases = listener;
+  }
+
+  @Override
+  public void changed(Key key, VersionedValue newest) {
+    changes.changed(key, newest);
+  }
+
+  @Override
+  public void replaced() {
+    changes.replaced();
+    leases.replaced();
+  }
+
+  @Override
+  public void leaseGranted(Lease lease) {
+    leases.leaseGranted(lease);
+  }
+
+  @Override
+  public void leaseEnded(Lease lease) {
+    leases.leaseEnded(lease);
+  }
+
+  @Override
+  public void published(AppliedState view) {
+    changes.published(view);
+    Runnable current = action;
+    if (current != null) {
+      current.run();
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package io.raftkv.testkit;
+
+import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.port.LeaderTerm;
+import io.raftkv.application.port.PointReadCache;
+import io.raftkv.application.port.ReadBarrier;
+import io.raftkv.application.port.ReplicatedLog;
+import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.application.service.CommitOptions;
+import io.raftkv.application.service.GroupCommit;
+import io.raftkv.application.service.LeaseExpirer;
+import io.raftkv.application.service.ReadGate;
+import io.raftkv.application.service.ReplicatedStore;
+import io.raftkv.application.watch.ChangePublisher;
+import io.raftkv.application.watch.WatchHub;
+import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.state.Retention;
+import io.raftkv.domain.state.StateMachine;
+import io.raftkv.domain.state.VersionedValue;
+import io.raftkv.testkit.access.AccessUseCases;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The real use cases and watches over a log that the test provides. Thread-safe. */
+public final class TestStore implements AutoCloseable {
+  private final StateMachine machine;
+  private final GroupCommit groupCommit;
+  private final ReplicatedStore store;
+  private final WatchHub watches;
+  private final AccessUseCases access;
+  private final AccessUseCases open;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> Thread.ofPlatform().name("test-watches").daemon().unstarted(task));
+
+  /**
+   * Opens the store.
+   *
+   * @param log creates the log for a replicated state; the log must not be started yet
+   * @param retention how much history the store keeps
+   */
+  public TestStore(
+      Function<ReplicatedState, ReplicatedLog> log, Retention retention, InstantSource clock) {
+    this(log, ReadBarrier.ALONE, retention, clock);
+  }
+
+  /**
+   * Opens the store of a node whose state may be behind what it has answered.
+   *
+   * @param log creates the log for a replicated state; the log must not be started yet
+   * @param barrier makes the state fresh for linearizable reads
+   * @param retention how much history the store keeps
+   */
+  public TestStore(
+      Function<ReplicatedState, ReplicatedLog> log,
+      ReadBarrier barrier,
+      Retention retention,
+      InstantSource clock) {
+    ChangePublisher publication = new ChangePublisher(new Uncached());
+    machine = new StateMachine(retention, publication);
+    groupCommit =
+        new GroupCommit(
+            log.apply(ReplicatedState.of(machine)),
+            new CommitOptions(
+                true, 100, 1 << 20, Duration.ZERO, 100, 1 << 24, Duration.ofSeconds(5)),
+            clock,
+            System::nanoTime);
+    ReadGate gate = new ReadGate(barrier);
+    LeaseExpirer leaseClock =
+        new LeaseExpirer(machine, LeaderTerm.ALONE, groupCommit::submit, System::nanoTime);
+    publication.onLeases(leaseClock);
+    long period = LeaseExpirer.PERIOD.toMillis();
+    var _ = thread.scheduleAtFixedRate(leaseClock::tick, period, period, TimeUnit.MILLISECONDS);
+    store =
+        new ReplicatedStore(
+            groupCommit, gate, machine, new Uncached(), clock, Long.MAX_VALUE, leaseClock);
+    watches =
+        new WatchHub(machine, gate, store::isOpen, thread, WatchObserver.NONE, System::nanoTime);
+    publication.onPublished(watches::published);
+    watches.start();
+    store.open();
+    access = new AccessUseCases(true, machine, groupCommit, store, gate, watches, clock);
+    open = new AccessUseCases(false, machine, groupCommit, store, gate, watches, clock);
+  }
+
+  /** Returns the state machine. */
+  public StateMachine machine() {
+    return machine;
+  }
+
+  /** Returns the group commit through which writes go. */
+  public GroupCommit groupCommit() {
+    return groupCommit;
+  }
+
+  /** Returns the key-value store without access control. */
+  public ReplicatedStore store() {
+    return store;
+  }
+
+  /** Returns the watches without access control. */
+  public WatchHub watches() {
+    return watches;
+  }
+
+  /** Returns the use cases of access control that always needs credentials. */
+  public AccessUseCases access() {
+    return access;
+  }
+
+  /**
+   * Returns the use cases of access control.
+   *
+   * @param always whether callers need credentials even if the directory does not demand them
+   */
+  public AccessUseCases access(boolean always) {
+    return always ? access : open;
+  }
+
+  @Override
+  public void close() {
+    watches.stop();
+    thread.shutdown();
+  }
+
+  private static final class Uncached implements PointReadCache {
+    @Override
+    public @Nullable VersionedValue get(Key key, Function<Key, @Nullable VersionedValue> load) {
+      return load.apply(key);
+    }
+
+    @Override
+    public void changed(Key key, VersionedValue newest) {}
+
+    @Override
+    public StoreStatistics.Cache statistics() {
+      return new StoreStatistics.Cache(3, 1, 2, 5);
+    }
+  }
+}

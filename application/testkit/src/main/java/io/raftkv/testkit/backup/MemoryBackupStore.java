@@ -1,0 +1,114 @@
+package io.raftkv.testkit.backup;
+
+import io.raftkv.application.port.BackupStore;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * A place for backups in memory. The test can make the place fail, or store something else than it
+ * was given.
+ */
+public final class MemoryBackupStore implements BackupStore {
+  private final Map<String, byte[]> files = new TreeMap<>();
+  private boolean broken;
+  private boolean corrupting;
+  private boolean unresponsive;
+  private boolean unreadable;
+
+  /** Creates an empty place. */
+  public MemoryBackupStore() {}
+
+  /** Sets whether every call fails. */
+  public synchronized void broken(boolean now) {
+    broken = now;
+  }
+
+  /** Sets whether writes store the file with one bit changed. */
+  public synchronized void corrupting(boolean now) {
+    corrupting = now;
+  }
+
+  /**
+   * Sets whether writes store the file and then fail, as if no answer came. After such a failure
+   * every call fails until {@link #broken} resets the place.
+   */
+  public synchronized void unresponsive(boolean now) {
+    unresponsive = now;
+  }
+
+  /** Sets whether files can be listed and written, but not read. */
+  public synchronized void unreadable(boolean now) {
+    unreadable = now;
+  }
+
+  /** Returns the names of all files. */
+  public synchronized Set<String> names() {
+    return Set.copyOf(files.keySet());
+  }
+
+  /** Adds an empty file without a call through the port. */
+  public synchronized void plant(String name) {
+    files.put(name, new byte[0]);
+  }
+
+  private void check() throws IOException {
+    if (broken) {
+      throw new IOException("the place does not answer");
+    }
+  }
+
+  @Override
+  public String describe() {
+    return "memory";
+  }
+
+  @Override
+  public synchronized List<Stored> list() throws IOException {
+    check();
+    return files.entrySet().stream()
+        .map(file -> new Stored(file.getKey(), file.getValue().length))
+        .toList();
+  }
+
+  @Override
+  public synchronized void write(String name, Content content) throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    content.writeTo(out);
+    check();
+    byte[] bytes = out.toByteArray();
+    if (corrupting) {
+      bytes[bytes.length / 2] ^= 1;
+    }
+    files.put(name, bytes);
+    if (unresponsive) {
+      broken = true;
+      throw new IOException("no answer came in time");
+    }
+  }
+
+  @Override
+  public synchronized InputStream read(String name) throws IOException {
+    check();
+    if (unreadable) {
+      throw new IOException("nothing can be read here");
+    }
+    byte[] bytes = files.get(name);
+    if (bytes == null) {
+      throw new FileNotFoundException(name);
+    }
+    return new ByteArrayInputStream(bytes);
+  }
+
+  @Override
+  public synchronized void remove(String name) throws IOException {
+    check();
+    files.remove(name);
+  }
+}

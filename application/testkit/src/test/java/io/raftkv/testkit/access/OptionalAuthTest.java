@@ -1,0 +1,93 @@
+package io.raftkv.testkit.access;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.application.access.OptionalAuth;
+import io.raftkv.application.api.AccountReply;
+import io.raftkv.application.api.Accounts;
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Credentials;
+import io.raftkv.application.api.Origin;
+import io.raftkv.application.edge.Admission;
+import io.raftkv.application.edge.AdmissionControl;
+import io.raftkv.application.port.RateLimiter;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.state.Retention;
+import io.raftkv.testkit.ScriptedLog;
+import io.raftkv.testkit.TestStore;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node that checks credentials, and also serves callers who send none. */
+final class OptionalAuthTest {
+  private static final Origin ORIGIN = Origin.of("192.0.2.1", false, "r");
+  private static final Credentials ADMIN = new Credentials.ApiKey(AccessUseCases.ADMIN_KEY);
+
+  private final TestStore live =
+      new TestStore(ScriptedLog::new, new Retention(100, 1 << 20), InstantSource.system());
+  private final List<String> attempts = new ArrayList<>();
+  private final AdmissionControl entrance =
+      new AdmissionControl(
+          new OptionalAuth(
+              live.access(true).access(),
+              live.access(false).access(),
+              live.machine()::directory,
+              (method, outcome) -> attempts.add(method + " " + outcome)),
+          RateLimiter.NONE);
+
+  @BeforeEach
+  void start() {
+    live.access().createFirstAdmin();
+  }
+
+  @AfterEach
+  void stop() {
+    live.close();
+  }
+
+  private String answer(Credentials credentials, Action action) {
+    return switch (entrance.admit(credentials, ORIGIN, action, "test")) {
+      case Admission.Refused(Problem why) -> why.kind().name();
+      case Admission other -> other.getClass().getSimpleName();
+    };
+  }
+
+  @Test
+  void anonymousCallersAreCountedAndManageNoUsers() {
+    assertEquals("Granted", answer(Credentials.NONE, Action.WRITE_KEYS));
+    assertEquals("Granted", answer(new Credentials.Certificate("no-user"), Action.READ_KEYS));
+    assertEquals("UNAUTHENTICATED", answer(Credentials.NONE, Action.MANAGE_ACCESS));
+    assertEquals("UNAUTHENTICATED", answer(Credentials.NONE, Action.OWN_ACCOUNT));
+    assertEquals(List.of("NONE SUCCESS", "NONE SUCCESS"), attempts);
+  }
+
+  @Test
+  void aRefusedAnonymousCallerLearnsThatCredentialsAreMissing() {
+    Admission answer = entrance.admit(Credentials.NONE, ORIGIN, Action.MANAGE_ACCESS, "test");
+    String message = assertInstanceOf(Admission.Refused.class, answer).why().message();
+    assertTrue(message.startsWith("no credential was sent"), message);
+  }
+
+  @Test
+  void credentialsAreChecked() {
+    Caller admin =
+        assertInstanceOf(
+                Admission.Granted.class,
+                entrance.admit(ADMIN, ORIGIN, Action.MANAGE_ACCESS, "test"))
+            .caller();
+    Accounts.NewUser ann = new Accounts.NewUser("ann", null, Role.READ, Scope.ALL);
+    assertInstanceOf(AccountReply.Done.class, live.access().accounts().addUser(admin, ann).join());
+    assertEquals("FORBIDDEN", answer(new Credentials.Certificate("ann"), Action.WRITE_KEYS));
+    assertEquals("UNAUTHENTICATED", answer(new Credentials.ApiKey("wrong"), Action.READ_KEYS));
+    assertEquals(List.of(), attempts);
+  }
+}

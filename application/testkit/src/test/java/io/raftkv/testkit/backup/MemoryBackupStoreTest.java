@@ -1,0 +1,10 @@
+package io.raftkv.testkit.backup;
+
+import io.raftkv.application.port.BackupStore;
+
+final class MemoryBackupStoreTest extends BackupStoreContract {
+  @Override
+  protected BackupStore create() {
+    return new MemoryBackupStore();
+  }
+}

@@ -1,0 +1,46 @@
+package io.raftkv.history;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * A time during which one leader certainly served clients without an interruption.
+ *
+ * @param fromNanos a time after the leader had taken over
+ * @param toNanos a time at which the leader still served
+ */
+public record LeaderTenure(long fromNanos, long toNanos) {
+  /** An acknowledged write: the time of its acknowledgement, and the term of its log entry. */
+  public record Served(long nanos, long term) {}
+
+  /**
+   * Returns the reigns that acknowledged writes prove, in the order of time.
+   *
+   * @param silence the longest time between two acknowledgements of one reign
+   */
+  public static List<LeaderTenure> of(List<Served> writes, Duration silence) {
+    List<Served> inOrder = new ArrayList<>(writes);
+    inOrder.sort(Comparator.comparingLong(Served::nanos));
+    List<LeaderTenure> reigns = new ArrayList<>();
+    Served first = null;
+    Served last = null;
+    for (Served write : inOrder) {
+      if (first == null
+          || last == null
+          || last.term() != write.term()
+          || write.nanos() - last.nanos() > silence.toNanos()) {
+        if (first != null && last != null) {
+          reigns.add(new LeaderTenure(first.nanos(), last.nanos()));
+        }
+        first = write;
+      }
+      last = write;
+    }
+    if (first != null && last != null) {
+      reigns.add(new LeaderTenure(first.nanos(), last.nanos()));
+    }
+    return reigns;
+  }
+}

@@ -1,0 +1,233 @@
+package io.raftkv.system.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.AppendReply;
+import io.raftkv.application.port.ReplicatedLog;
+import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.state.StateImage;
+import io.raftkv.domain.state.StateLoader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the faults of Ratis's defaults, each with the cure that docs/adr/0001-ratis.md names. */
+@RunsConcurrently
+final class RatisWorkaroundsTest {
+  @TempDir private Path folder;
+  private TestNodes nodes;
+
+  @BeforeEach
+  void begin() {
+    nodes = new TestNodes(folder, 1_000_000).named("n1", "n2", "n3");
+  }
+
+  @AfterEach
+  void end() throws IOException {
+    nodes.close();
+  }
+
+  private void startAll() throws IOException {
+    for (String name : List.of("n1", "n2", "n3")) {
+      nodes.start(name, nodes.together());
+    }
+  }
+
+  private static CommandBatch batch(Command command) {
+    return new CommandBatch(1, List.of(command));
+  }
+
+  private static Command put(String key, int size) {
+    return new Command.Put(
+        Key.of(key), Value.wrap(new byte[size]), Command.NO_DEADLINE, Precondition.NONE);
+  }
+
+  private static AppendReply.Applied applied(ReplicatedLog log, Command command) {
+    return assertInstanceOf(AppendReply.Applied.class, log.append(batch(command)).join());
+  }
+
+  @Test
+  void tooLargeEntryIsRefusedAndDeposesNoLeader() throws IOException {
+    startAll();
+    String leader = nodes.leader();
+    long term = nodes.get(leader).node().cluster().leadership().term();
+    for (String name : List.of("n1", "n2", "n3")) {
+      ReplicatedLog log = nodes.get(name).node();
+      assertEquals(
+          new AppendReply.Refused(Refusal.TOO_LARGE),
+          log.append(batch(put("large", 17 << 20))).join());
+      applied(log, put("largest allowed", 15 << 20));
+    }
+    assertEquals(term, nodes.get(leader).node().cluster().leadership().term());
+  }
+
+  @Test
+  void retryIsAppliedOnceDespiteElectionsAndRestarts() throws IOException {
+    startAll();
+    String leader = nodes.leader();
+    Command once = new Command.Idempotent(new RequestId("client", 1), put("k", 3));
+    Outcome first = applied(nodes.get(nodes.other(leader)).node(), once).outcomes().getFirst();
+    assertEquals(first, applied(nodes.get(leader).node(), once).outcomes().getFirst());
+    nodes.stop(leader);
+    String next = nodes.leader();
+    assertEquals(first, applied(nodes.get(next).node(), once).outcomes().getFirst());
+    nodes.start(leader, nodes.together());
+    assertEquals(first, applied(nodes.get(leader).node(), once).outcomes().getFirst());
+    assertEquals(1, nodes.get(next).state().view().revision());
+  }
+
+  /** Writes on every node, the old leader included, have a known outcome and are applied once. */
+  @Test
+  void writesDuringALeadershipTransferHaveAnOutcome() throws Exception {
+    startAll();
+    AtomicBoolean writing = new AtomicBoolean(true);
+    AtomicInteger made = new AtomicInteger();
+    List<Future<?>> writers = new ArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (int i = 0; i < 12; i++) {
+        ReplicatedLog log = nodes.get("n" + (1 + i % 3)).node();
+        writers.add(
+            threads.submit(
+                () -> {
+                  while (writing.get()) {
+                    applied(log, put("k", 3));
+                    made.incrementAndGet();
+                  }
+                }));
+      }
+      for (int i = 0; i < 5; i++) {
+        int enough = made.get() + 100;
+        TestNodes.await("more writes", () -> made.get() >= enough);
+        String leader = nodes.leader();
+        String next = nodes.other(leader);
+        var _ = nodes.get(leader).node().cluster().transfer(next).join();
+      }
+      writing.set(false);
+      for (Future<?> writer : writers) {
+        writer.get(); // fails if the writer failed
+      }
+    }
+    for (String name : List.of("n1", "n2", "n3")) {
+      TestNodes.await(
+          name + " has applied each write once",
+          () -> nodes.get(name).state().view().revision() == made.get());
+    }
+  }
+
+  @Test
+  void entryThatCannotBeAppliedStopsTheNode() throws IOException {
+    startTamperedFollower(Tampered::fail);
+    ReplicatedLog log = nodes.get("n1").node();
+    applied(log, put("good", 1));
+    applied(log, put("poison", 1));
+    TestNodes.await(
+        "n3 stops serving", () -> nodes.get("n3").node().obstacle() == Refusal.LOG_FAILED);
+    assertTrue(
+        String.valueOf(nodes.get("n3").node().participation().trouble())
+            .contains("cannot be applied"));
+    applied(log, put("after", 1));
+    assertEquals(1, nodes.get("n3").state().view().revision());
+    assertNull(nodes.get("n1").node().obstacle());
+  }
+
+  @Test
+  void nodeWithADivergedStateStopsServing() throws IOException {
+    startTamperedFollower(Tampered::falsify);
+    ReplicatedLog log = nodes.get("n1").node();
+    applied(log, put("good", 1));
+    applied(log, put("poison", 1));
+    TestNodes.await(
+        "n3 stops serving", () -> nodes.get("n3").node().obstacle() == Refusal.DIVERGED);
+    assertTrue(nodes.get("n3").node().participation().mismatches() > 0);
+    assertEquals(Refusal.DIVERGED, nodes.get("n3").node().barrier().reach().join().refusal());
+    assertEquals(Refusal.DIVERGED, nodes.get("n3").node().barrier().obstacle());
+    applied(log, put("after", 1));
+    assertNull(nodes.get("n1").node().barrier().reach().join().refusal());
+  }
+
+  /**
+   * Starts n3 with a tampered state while another node leads. As the leader, n3 would step down at
+   * the wrong entry, and writes would rightly be refused meanwhile.
+   */
+  private void startTamperedFollower(UnaryOperator<LogEntry> wrong) throws IOException {
+    nodes.start("n1", nodes.together());
+    nodes.start("n2", nodes.together());
+    assertNotNull(nodes.leader());
+    nodes.start("n3", nodes.together(), state -> new Tampered(state, wrong));
+    TestNodes.await(
+        "all know the leader",
+        () ->
+            List.of("n1", "n2", "n3").stream()
+                .allMatch(name -> nodes.get(name).node().obstacle() == null));
+  }
+
+  /** A state that treats the entry with the key {@code poison} wrongly. */
+  private record Tampered(ReplicatedState state, UnaryOperator<LogEntry> wrong)
+      implements ReplicatedState {
+    static LogEntry fail(LogEntry entry) {
+      throw new IllegalStateException("this version cannot do that");
+    }
+
+    static LogEntry falsify(LogEntry entry) {
+      return new LogEntry(entry.term(), entry.index(), batch(put("poison", 2)));
+    }
+
+    @Override
+    public List<Outcome> apply(LogEntry entry) {
+      boolean poison =
+          entry.batch().commands().getFirst() instanceof Command.Put put
+              && put.key().equals(Key.of("poison"));
+      return state.apply(poison ? wrong.apply(entry) : entry);
+    }
+
+    @Override
+    public AppliedState view() {
+      return state.view();
+    }
+
+    @Override
+    public StateImage image() {
+      return state.image();
+    }
+
+    @Override
+    public void trimHistory() {
+      state.trimHistory();
+    }
+
+    @Override
+    public StateLoader loader() {
+      return state.loader();
+    }
+
+    @Override
+    public void install(StateLoader loaded, AppliedState view) {
+      state.install(loaded, view);
+    }
+  }
+}

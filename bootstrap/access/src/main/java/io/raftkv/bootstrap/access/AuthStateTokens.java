@@ -1,0 +1,61 @@
+package io.raftkv.bootstrap.access;
+
+import io.raftkv.application.port.Tokens;
+import io.raftkv.domain.access.AuthEnabled;
+import io.raftkv.domain.access.AuthState;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tokens that the secret in the replicated directory signs, for nodes whose configuration has none.
+ * Each new demand for credentials brings a new secret, which ends all earlier tokens.
+ */
+public final class AuthStateTokens implements Tokens {
+  private final Supplier<AuthState> directory;
+  private final Duration life;
+  private final InstantSource clock;
+  private volatile @Nullable Signer latest;
+
+  private record Signer(AuthEnabled demand, JwtTokens tokens) {}
+
+  /**
+   * Creates tokens for the directory that the supplier returns.
+   *
+   * @param life the longest time for which a token is valid
+   */
+  public AuthStateTokens(Supplier<AuthState> directory, Duration life, InstantSource clock) {
+    this.directory = directory;
+    this.life = life;
+    this.clock = clock;
+  }
+
+  /** Returns the tokens of the present secret, or null while no credentials are demanded. */
+  private @Nullable JwtTokens tokens() {
+    AuthEnabled demand = directory.get().demand();
+    if (demand == null) {
+      return null;
+    }
+    Signer signer = latest;
+    if (signer == null || !signer.demand().equals(demand)) {
+      signer = new Signer(demand, new JwtTokens(List.of(demand.tokenSecret()), life, clock));
+      latest = signer;
+    }
+    return signer.tokens();
+  }
+
+  /** Returns an empty token if the demand ended during the login, since nobody needs one then. */
+  @Override
+  public String issue(Claims claims) {
+    JwtTokens tokens = tokens();
+    return tokens == null ? "" : tokens.issue(claims);
+  }
+
+  @Override
+  public @Nullable Claims verify(String token) {
+    JwtTokens tokens = tokens();
+    return tokens == null ? null : tokens.verify(token);
+  }
+}

@@ -1,0 +1,52 @@
+package io.raftkv.bootstrap.access;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+
+/**
+ * The marks by which nodes find out whether they share the secrets of tokens, without sending the
+ * secrets.
+ *
+ * <p>A mark does not help to guess a secret. It has only 16 bits and never changes within a
+ * cluster, so too many secrets have the same one; and to compute it for one guess takes 100,000
+ * times the work of trying the guess on any token. The price is that one of 65,536 differences goes
+ * unnoticed.
+ */
+public final class SecretFingerprints {
+  private static final int ITERATIONS = 100_000;
+  private static final int BITS = 16;
+
+  private SecretFingerprints() {}
+
+  /** Returns the marks of the secrets, in their order. Takes some tenths of a second. */
+  public static List<String> of(List<String> secrets, UUID clusterId) {
+    byte[] salt = ("raftkv auth.jwt_secret " + clusterId).getBytes(StandardCharsets.UTF_8);
+    List<String> marks = new ArrayList<>();
+    try {
+      SecretKeyFactory slowHash = SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256");
+      for (String secret : secrets) {
+        PBEKeySpec spec = new PBEKeySpec(secret.toCharArray(), salt, ITERATIONS, BITS);
+        marks.add(HexFormat.of().formatHex(slowHash.generateSecret(spec).getEncoded()));
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java has PBKDF2", e);
+    }
+    return marks;
+  }
+
+  /**
+   * Returns whether two nodes accept each other's tokens. The first secret signs, and all verify,
+   * so nodes agree while a secret is being replaced. A node without marks agrees with every other.
+   */
+  public static boolean agree(List<String> mine, List<String> theirs) {
+    return mine.isEmpty()
+        || theirs.isEmpty()
+        || (theirs.contains(mine.getFirst()) && mine.contains(theirs.getFirst()));
+  }
+}

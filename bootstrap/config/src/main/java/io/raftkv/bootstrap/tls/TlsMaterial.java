@@ -1,0 +1,184 @@
+package io.raftkv.bootstrap.tls;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.KeyStoreException;
+import java.security.PrivateKey;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checked contents of the TLS files: the certificate, its key and the authorities fit together,
+ * and suit the node's use of them.
+ *
+ * @param keys the node's certificate and its key
+ * @param trust the check of other parties' certificates; null if none is needed
+ * @param ends when the first certificate of the node's chain expires
+ * @param warning a warning that many clients do not accept the node's key; null if they do
+ */
+record TlsMaterial(
+    X509ExtendedKeyManager keys,
+    @Nullable X509ExtendedTrustManager trust,
+    Instant ends,
+    @Nullable String warning) {
+  private static final String SERVERS = "1.3.6.1.5.5.7.3.1";
+  private static final String CLIENTS = "1.3.6.1.5.5.7.3.2";
+  private static final String ANYTHING = "2.5.29.37.0";
+
+  /** The time after which a client must show its certificate again, since it may have expired. */
+  private static final int SESSION_SECONDS = 3_600;
+
+  /** The password of the key store, which exists only in memory. */
+  private static final char[] NO_PASSWORD = {};
+
+  /**
+   * Checks the texts of the files and creates the credentials.
+   *
+   * @param ofPeer whether other nodes see the certificate too, both when they call and when they
+   *     are called
+   * @throws TlsException if a file is invalid; the message names the file
+   */
+  static TlsMaterial of(TlsFiles.Texts texts, boolean ofPeer, Instant now) {
+    List<X509Certificate> chain = texts.certificate().certificates();
+    X509Certificate own = chain.getFirst();
+    PrivateKey key = texts.key().key(own.getPublicKey());
+    checkTime(texts.certificate(), chain, now);
+    checkUsage(texts.certificate(), own, ofPeer);
+    X509ExtendedTrustManager trust = null;
+    if (texts.authorities() != null) {
+      trust = trust(texts.authorities().certificates());
+      if (ofPeer) {
+        checkTrusted(texts.certificate(), chain, trust);
+      }
+    }
+    Instant ends = chain.stream().map(TlsMaterial::end).min(Instant::compareTo).orElseThrow();
+    return new TlsMaterial(
+        keys(texts.certificate(), chain, key),
+        trust,
+        ends,
+        CertifiedKey.warning(own.getPublicKey()));
+  }
+
+  private static Instant end(X509Certificate certificate) {
+    return certificate.getNotAfter().toInstant();
+  }
+
+  private static void checkTime(PemText file, List<X509Certificate> chain, Instant now) {
+    for (X509Certificate certificate : chain) {
+      if (now.isAfter(end(certificate))) {
+        throw file.fault("the certificate expired at " + end(certificate) + "; renew it");
+      }
+      Instant begins = certificate.getNotBefore().toInstant();
+      if (now.isBefore(begins)) {
+        throw file.fault(
+            "the certificate is not valid before " + begins + "; wait, or check the clock");
+      }
+    }
+  }
+
+  private static void checkUsage(PemText file, X509Certificate own, boolean ofPeer) {
+    List<String> usages;
+    try {
+      usages = own.getExtendedKeyUsage();
+    } catch (CertificateParsingException e) {
+      throw file.fault("the certificate's extended key usage cannot be read; make another");
+    }
+    if (usages == null || usages.contains(ANYTHING)) {
+      return;
+    }
+    if (!usages.contains(SERVERS)) {
+      throw file.fault(
+          "the certificate is not one for servers; its extended key usage must include serverAuth");
+    }
+    if (ofPeer && !usages.contains(CLIENTS)) {
+      throw file.fault(
+          "a cluster's node also calls others with it, but it is for servers only; its extended key"
+              + " usage must include clientAuth as well");
+    }
+  }
+
+  /**
+   * Checks the node's own certificate as the other nodes will, which have the same authorities. A
+   * node that they would refuse must not start.
+   */
+  private static void checkTrusted(
+      PemText file, List<X509Certificate> chain, X509ExtendedTrustManager trust) {
+    try {
+      PeerTrust.check(trust, chain.toArray(X509Certificate[]::new));
+    } catch (CertificateException e) {
+      throw file.fault(
+          "the other nodes would refuse the certificate, since no authority in "
+              + TlsFiles.AUTHORITIES
+              + " vouches for it ("
+              + e.getMessage()
+              + "); add its authority there, and put intermediate certificates behind the node's own");
+    }
+  }
+
+  private static X509ExtendedKeyManager keys(
+      PemText file, List<X509Certificate> chain, PrivateKey key) {
+    try {
+      KeyStore store = emptyStore();
+      store.setKeyEntry("node", key, NO_PASSWORD, chain.toArray(Certificate[]::new));
+      KeyManagerFactory factory =
+          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+      factory.init(store, NO_PASSWORD);
+      return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
+    } catch (KeyStoreException outOfOrder) {
+      throw file.fault(
+          "its certificates are no chain; the node's own must be first, then the one that signed"
+              + " it, and so on");
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalStateException("every JDK can keep keys in memory", e);
+    }
+  }
+
+  private static X509ExtendedTrustManager trust(List<X509Certificate> authorities) {
+    try {
+      KeyStore store = emptyStore();
+      for (X509Certificate authority : authorities) {
+        store.setCertificateEntry("authority-" + store.size(), authority);
+      }
+      TrustManagerFactory factory =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      factory.init(store);
+      return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    } catch (GeneralSecurityException | IOException e) {
+      throw new IllegalStateException("every JDK can keep certificates in memory", e);
+    }
+  }
+
+  private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    return store;
+  }
+
+  /** Returns a new context. No session of another context can be resumed in it. */
+  SSLContext context() {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(
+          new X509ExtendedKeyManager[] {keys},
+          // Not null, which means the JDK's own trust managers: they trust public authorities.
+          trust == null ? new TrustManager[0] : new TrustManager[] {trust},
+          null);
+      context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);
+      return context;
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has TLS", e);
+    }
+  }
+}

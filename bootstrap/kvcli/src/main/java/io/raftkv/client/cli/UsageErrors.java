@@ -1,0 +1,121 @@
+package io.raftkv.client.cli;
+
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Map;
+import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Error messages of one line each. By itself, picocli would print the whole help as well. */
+final class UsageErrors {
+  /** The names of commands in other tools, with the names of these commands here. */
+  private static final Map<String, String> OTHER_NAMES =
+      Map.ofEntries(
+          Map.entry("set", "put"),
+          Map.entry("write", "put"),
+          Map.entry("read", "get"),
+          Map.entry("cat", "get"),
+          Map.entry("exists", "get"),
+          Map.entry("mget", "get"),
+          Map.entry("keys", "list"),
+          Map.entry("ls", "list"),
+          Map.entry("scan", "list"),
+          Map.entry("del", "delete"),
+          Map.entry("rm", "delete"),
+          Map.entry("remove", "delete"),
+          Map.entry("expire", "ttl"),
+          Map.entry("subscribe", "watch"),
+          Map.entry("info", "stats"),
+          Map.entry("version", "--version"),
+          Map.entry("leader", "cluster leader"),
+          Map.entry("nodes", "cluster nodes"),
+          Map.entry("member", "cluster nodes"),
+          Map.entry("members", "cluster nodes"),
+          Map.entry("status", "cluster status"));
+
+  private static final int DIFFERENCE_MAX = 2;
+
+  private UsageErrors() {}
+
+  static String text(ParameterException fault) {
+    CommandLine command = fault.getCommandLine();
+    String help = "ee " + command.getCommandSpec().qualifiedName() + " --help";
+    String problem =
+        fault instanceof UnmatchedArgumentException unmatched
+            ? unmatched(unmatched)
+            : String.valueOf(fault.getMessage());
+    String line = problem.lines().findFirst().orElse("a bad command line");
+    return line + (line.endsWith("?") ? " S" : "; s") + help;
+  }
+
+  private static String unmatched(UnmatchedArgumentException fault) {
+    // Name only the first argument, since a later one may be a secret.
+    String first = fault.getUnmatched().getFirst();
+    CommandLine command = fault.getCommandLine();
+    if (first.startsWith("-")) {
+      String option = first.contains("=") ? first.substring(0, first.indexOf('=')) : first;
+      return "unknown option " + option + near(option, command.getCommandSpec().optionsMap());
+    }
+    if (command.getSubcommands().isEmpty()) {
+      return "unexpected argument " + first;
+    }
+    String other = command.getParent() == null ? OTHER_NAMES.get(first) : null;
+    return "unknown command "
+        + first
+        + (other == null ? near(first, command.getSubcommands()) : suggestion(other));
+  }
+
+  private static String suggestion(String name) {
+    return "; did you mean " + name + "?";
+  }
+
+  /**
+   * Returns a suggestion if a known name has almost the same letters. The suggestions of picocli
+   * include names that are quite different, and leave out some with two letters swapped.
+   */
+  private static String near(String typed, Map<String, ?> known) {
+    return known.keySet().stream()
+        .filter(name -> difference(typed, name) <= DIFFERENCE_MAX)
+        .max(Comparator.comparingInt(name -> commonStart(typed, name)))
+        .map(UsageErrors::suggestion)
+        .orElse("");
+  }
+
+  private static int commonStart(String one, String other) {
+    return Arrays.mismatch(one.toCharArray(), other.toCharArray());
+  }
+
+  /** Returns how many letters only one of the two names has. */
+  private static int difference(String one, String other) {
+    return strayLetters(one, other) + strayLetters(other, one);
+  }
+
+  /** Returns how many letters of the one name the other name lacks. */
+  private static int strayLetters(String one, String other) {
+    String left = other;
+    int strays = 0;
+    for (int i = 0; i < one.length(); i++) {
+      int place = left.indexOf(one.charAt(i));
+      if (place < 0) {
+        strays++;
+      } else {
+        left = left.substring(0, place) + left.substring(place + 1);
+      }
+    }
+    return strays;
+  }
+
+  /**
+   * Returns the message for a bug in kvcli. The text of the exception is left out: it may hold a
+   * secret.
+   */
+  static String unexpected(Throwable fault) {
+    if (fault instanceof OutOfMemoryError) {
+      return "out of memory; give kvcli more with KVCLI_OPTS=-Xmx1g";
+    }
+    StackTraceElement[] trace = fault.getStackTrace();
+    String place = trace.length == 0 ? "" : " at " + trace[0];
+    return "a bug in kvcli, please report it: " + fault.getClass().getName() + place;
+  }
+}

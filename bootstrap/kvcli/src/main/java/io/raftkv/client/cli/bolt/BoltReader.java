@@ -1,0 +1,115 @@
+package io.raftkv.client.cli.bolt;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file of bbolt. Only the pages on the way to the current element are in memory, so the file may
+ * have any size. Not thread-safe.
+ *
+ * <p>Format: https://github.com/etcd-io/bbolt, version 2. Numbers have the byte order of the
+ * machine that wrote the file, which is little-endian on all that etcd supports. The first page
+ * describes the file. It names the root of a tree with the buckets, and each bucket is a tree.
+ */
+public final class BoltReader {
+  private static final int MAGIC = 0xED0CDAED;
+  private static final int VERSION = 2;
+  private static final int META_BYTES = 56;
+  private static final int PAGE_BYTES_MIN = 1024;
+  private static final int PAGE_BYTES_MAX = 1 << 20;
+  private static final long FNV_START = 0xCBF29CE484222325L;
+  private static final long FNV_PRIME = 0x100000001B3L;
+
+  private final FileChannel file;
+  private final long bytes;
+  private final int pageBytes;
+  private final long root;
+
+  /**
+   * Reads the description of the file.
+   *
+   * @param file stays open as long as the bolt file is used; the caller closes it
+   * @param bytes the size of the database, which begins at the start of the file
+   * @throws DamagedFileException if the file is not one of bbolt
+   */
+  public BoltReader(FileChannel file, long bytes) throws IOException {
+    this.file = file;
+    this.bytes = bytes;
+    ByteBuffer meta = bytes(0, Page.HEADER + META_BYTES + Long.BYTES);
+    meta.position(Page.HEADER);
+    if (meta.getInt() != MAGIC) {
+      throw new DamagedFileException("it is not a database of etcd");
+    }
+    int version = meta.getInt();
+    if (version != VERSION) {
+      throw new DamagedFileException("it has the unknown format " + version + " of bbolt");
+    }
+    pageBytes = meta.getInt();
+    if (checksum(meta) != meta.getLong(Page.HEADER + META_BYTES)
+        || pageBytes < PAGE_BYTES_MIN
+        || pageBytes > PAGE_BYTES_MAX) {
+      throw new DamagedFileException("its first page is damaged");
+    }
+    root = meta.getLong(Page.HEADER + 16);
+  }
+
+  private static long checksum(ByteBuffer meta) {
+    long hash = FNV_START;
+    for (int i = 0; i < META_BYTES; i++) {
+      hash = (hash ^ (meta.get(Page.HEADER + i) & 0xFF)) * FNV_PRIME;
+    }
+    return hash;
+  }
+
+  /** Returns the elements of a bucket from its end, or null if there is no such bucket. */
+  public @Nullable BoltCursor backwards(String bucket) throws IOException {
+    ByteBuffer name = ByteBuffer.wrap(bucket.getBytes(StandardCharsets.UTF_8));
+    BoltCursor buckets = new BoltCursor(this, page(root));
+    for (var found = buckets.next(); found != null; found = buckets.next()) {
+      if (found.isBucket() && found.key().equals(name)) {
+        return new BoltCursor(this, rootOf(found.value()));
+      }
+    }
+    return null;
+  }
+
+  /** Returns the root of a bucket. A small bucket has its only page within its description. */
+  private Page rootOf(ByteBuffer bucket) throws IOException {
+    if (bucket.remaining() < Page.HEADER) {
+      throw new DamagedFileException("the description of a bucket is too short");
+    }
+    long page = bucket.order(ByteOrder.LITTLE_ENDIAN).getLong(bucket.position());
+    return page == 0
+        ? new Page(bucket.slice(bucket.position() + Page.HEADER, bucket.remaining() - Page.HEADER))
+        : page(page);
+  }
+
+  Page page(long id) throws IOException {
+    if (id < 0 || id >= bytes / pageBytes) {
+      throw new DamagedFileException("page " + id + " lies behind its end");
+    }
+    Page page = new Page(bytes(id * pageBytes, pageBytes));
+    if (page.id() != id) {
+      throw new DamagedFileException("page " + id + " is damaged");
+    }
+    long whole = (1 + page.overflow()) * pageBytes;
+    return whole == pageBytes ? page : new Page(bytes(id * pageBytes, whole));
+  }
+
+  private ByteBuffer bytes(long from, long count) throws IOException {
+    if (count > Integer.MAX_VALUE - 8 || from + count > bytes) {
+      throw new DamagedFileException("it ends within a page");
+    }
+    ByteBuffer read = ByteBuffer.allocate((int) count).order(ByteOrder.LITTLE_ENDIAN);
+    while (read.hasRemaining()) {
+      if (file.read(read, from + read.position()) < 0) {
+        throw new DamagedFileException("it became shorter while it was read");
+      }
+    }
+    return read.flip();
+  }
+}

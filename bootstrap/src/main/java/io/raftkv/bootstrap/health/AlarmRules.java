@@ -1,0 +1,247 @@
+package io.raftkv.bootstrap.health;
+
+import io.raftkv.application.api.Cluster.Member;
+import io.raftkv.application.api.NodeCondition;
+import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.bootstrap.access.SecretFingerprints;
+import io.raftkv.bootstrap.fault.AlarmCode;
+import io.raftkv.domain.command.CommandBatch;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The judge of what is an alarm. One thread calls its methods every {@link HealthEvaluator#PERIOD};
+ * each of them begins, updates or ends the alarms about its subject.
+ */
+public final class AlarmRules {
+  /** The shortest time without a leader that is an alarm. */
+  static final Duration LEADERLESS = Duration.ofSeconds(5);
+
+  /** The number of election timeouts in which an election should succeed. */
+  private static final int ELECTIONS = 3;
+
+  /** The time after which a member without recent reports is away. A restart takes less. */
+  static final Duration SILENT = Duration.ofSeconds(7);
+
+  /** The time before its expiry at which a certificate should be renewed. */
+  private static final Duration SOON = Duration.ofDays(30);
+
+  private static final long MIB = 1 << 20;
+  private static final int FULL = 99; // percent
+
+  /** The percentage from which a refused write means a full store, and not a single large value. */
+  private static final int FULL_FOR_SOME = 90;
+
+  private static final int ALMOST_FULL = 75; // percent, as in the alert StoreAlmostFull
+  private static final int DISK_ALMOST_FULL = 90; // percent, as in the alert DiskSpaceCritical
+
+  /** The percentage by which the use must fall before an alarm ends. */
+  private static final int SLACK = 5;
+
+  private final Alarms alarms;
+  private final Duration patience;
+  private final StallTimer leaderless = new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2));
+  private long refused;
+  private long fullFrom = FULL;
+  private Map<String, StallTimer> silences = new HashMap<>();
+
+  /** The members that had another secret when they last answered. */
+  private Set<String> otherSecret = Set.of();
+
+  /**
+   * Creates a judge that notes its alarms in the list.
+   *
+   * @param electionTimeout the longest time that a follower waits for a silent leader
+   */
+  public AlarmRules(Alarms alarms, Duration electionTimeout) {
+    this.alarms = alarms;
+    Duration elections = electionTimeout.multipliedBy(ELECTIONS);
+    this.patience = elections.compareTo(LEADERLESS) > 0 ? elections : LEADERLESS;
+  }
+
+  /**
+   * Judges the size of the store.
+   *
+   * @param refusedForRoom the number of writes that were refused because the store was full
+   */
+  public void store(StoreStatistics store, long refusedForRoom) {
+    long share = percent(store.memoryBytes(), store.quotaBytes());
+    if (refusedForRoom > refused && share >= FULL_FOR_SOME) {
+      fullFrom = Math.min(share, fullFrom);
+    }
+    refused = refusedForRoom;
+    String taken =
+        "keys and values take "
+            + share
+            + " % of the "
+            + store.quotaBytes() / MIB
+            + " MiB that they may take; ";
+    String advice = "delete keys, or raise storage.quota_bytes and the heap";
+    boolean full = exceeds(AlarmCode.STORE_FULL, share, fullFrom);
+    fullFrom = full ? fullFrom : FULL;
+    boolean almost =
+        exceeds(AlarmCode.STORE_ALMOST_FULL, share, ALMOST_FULL)
+            && (!full || alarms.has(AlarmCode.STORE_ALMOST_FULL)); // else one event has two lines
+    alarms.set(
+        AlarmCode.STORE_FULL,
+        full ? taken + "writes that do not fit are refused; " + advice : null);
+    alarms.set(
+        AlarmCode.STORE_ALMOST_FULL,
+        almost ? taken + "writes that no longer fit will be refused; " + advice : null);
+  }
+
+  /** Judges the room on the disk. Both numbers are -1 while unknown. */
+  public void disk(long freeBytes, long sizeBytes) {
+    long share = sizeBytes <= 0 ? 0 : percent(sizeBytes - freeBytes, sizeBytes);
+    alarms.set(
+        AlarmCode.DISK_ALMOST_FULL,
+        exceeds(AlarmCode.DISK_ALMOST_FULL, share, DISK_ALMOST_FULL)
+            ? "the disk with the data is "
+                + share
+                + " % full, and has room for "
+                + freeBytes / MIB
+                + " MiB; make room: a full disk takes no writes"
+            : null);
+  }
+
+  private boolean exceeds(AlarmCode code, long share, long limit) {
+    return share >= (alarms.has(code) ? limit - SLACK : limit);
+  }
+
+  private static long percent(long part, long whole) {
+    return whole <= 0 ? 0 : Math.round(100.0 * part / whole - 0.5);
+  }
+
+  /**
+   * Judges whether the cluster has a leader, and which members answer.
+   *
+   * @param members the members by their latest reports; empty if this node takes no part
+   */
+  public void members(boolean hasLeader, List<Member> members, long nanoTime) {
+    boolean missing = !hasLeader && !members.isEmpty();
+    Duration without = leaderless.look(missing, 0, nanoTime);
+    alarms.set(
+        AlarmCode.NO_LEADER,
+        without.compareTo(patience) >= 0
+            ? "the cluster has no leader and takes no writes: " + Quorum.of(members).text()
+            : null);
+    List<String> away = new ArrayList<>();
+    Map<String, StallTimer> looked = new HashMap<>();
+    for (Member member : members) {
+      StallTimer silence =
+          silences.getOrDefault(
+              member.id(), new StallTimer(HealthEvaluator.PERIOD.multipliedBy(2)));
+      looked.put(member.id(), silence);
+      if (silence.look(!member.answers(), 0, nanoTime).compareTo(SILENT) >= 0) {
+        away.add(member.id());
+      }
+    }
+    silences = looked; // without the members that were removed
+    alarms.set(
+        AlarmCode.MEMBER_SILENT,
+        away.isEmpty()
+            ? null
+            : Quorum.names(away)
+                + (away.size() == 1 ? " does not answer; start it" : " do not answer; start them")
+                + ", or repair the network; remove a member that is lost for good");
+  }
+
+  /**
+   * Judges whether this node and the others accept each other's tokens. A member that does not
+   * answer still has the secret that it had.
+   *
+   * @param mine the marks of this node's secrets; empty if it checks no credentials
+   */
+  public void secrets(List<String> mine, List<Member> members) {
+    Set<String> others = new TreeSet<>();
+    for (Member member : members) {
+      NodeCondition condition = member.condition();
+      boolean differs =
+          condition == null
+              ? !member.answers() && otherSecret.contains(member.id())
+              : !SecretFingerprints.agree(mine, condition.secretMarks());
+      if (differs) {
+        others.add(member.id());
+      }
+    }
+    otherSecret = others;
+    alarms.set(
+        AlarmCode.JWT_SECRET_DIFFERS,
+        others.isEmpty()
+            ? null
+            : "this node has another auth.jwt_secret than "
+                + Quorum.names(List.copyOf(others))
+                + ", so users are logged out when they change the node; set the same on all nodes,"
+                + " and restart those that you change");
+  }
+
+  /**
+   * Judges the node's data and clock by those of the other members.
+   *
+   * @param mismatches the number of nodes with other data after the same entry
+   * @param aheadMillis how far this clock is ahead of those of most members
+   */
+  public void comparison(int mismatches, long aheadMillis) {
+    alarms.set(
+        AlarmCode.STATE_DIFFERS,
+        mismatches == 0
+            ? null
+            : "this node's data differ from those of another node after the same entry; see"
+                + " StateDiverged in the runbook");
+    alarms.set(
+        AlarmCode.CLOCK_WRONG,
+        Math.abs(aheadMillis) <= CommandBatch.CLOCKS_APART_MILLIS
+            ? null
+            : "this node's clock is "
+                + Duration.ofMillis(Math.abs(aheadMillis)).toSeconds()
+                + " s "
+                + (aheadMillis > 0 ? "ahead of" : "behind")
+                + " those of most members; set it");
+  }
+
+  /** Judges the certificate by its expiry. */
+  public void certificate(Instant ends, Instant now) {
+    boolean expired = !now.isBefore(ends);
+    String advice = "; renew it: the server uses the new one without a restart";
+    alarms.set(
+        AlarmCode.CERTIFICATE_EXPIRED,
+        expired
+            ? "the certificate expired at " + ends + ", and no client accepts it any more" + advice
+            : null);
+    alarms.set(
+        AlarmCode.CERTIFICATE_EXPIRING,
+        !expired && ends.isBefore(now.plus(SOON))
+            ? "the certificate expires at " + ends + advice
+            : null);
+  }
+
+  /** Judges the master key by the reason why its last use failed; null if it did not. */
+  public void masterKey(@Nullable String problem) {
+    alarms.set(
+        AlarmCode.MASTER_KEY_UNUSABLE,
+        problem == null
+            ? null
+            : "the master key cannot be used ("
+                + problem
+                + "); this node goes on with the keys in its memory, but repair that before the"
+                + " node restarts");
+  }
+
+  /** Judges the ports by the warning about a full one; null if none is full. */
+  public void connections(@Nullable String warning) {
+    alarms.set(
+        AlarmCode.CONNECTIONS_FULL,
+        warning == null
+            ? null
+            : warning
+                + ", so new ones are refused; close connections, or raise"
+                + " performance.max_connections");
+  }
+}

@@ -1,0 +1,110 @@
+package io.raftkv.bootstrap.health;
+
+import io.raftkv.application.api.NodeStatus.FatalCondition;
+import io.raftkv.application.api.NodeStatus.NotReady;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The judge of a node's health. Checks that the parts which have work to do make progress; an idle
+ * node is healthy. A part that stops is given some time first. One thread calls {@link #judge}
+ * every {@link #PERIOD}.
+ */
+public final class HealthEvaluator {
+  /** The time between two calls of {@link #judge}. */
+  public static final Duration PERIOD = Duration.ofMillis(500);
+
+  /** The time after which a write to the disk counts as stalled. */
+  static final Duration DISK_STALLED = Duration.ofSeconds(3);
+
+  /** The time after which committed entries count as stalled. Applying takes microseconds. */
+  static final Duration APPLY_STALLED = Duration.ofSeconds(5);
+
+  /** The time after which only a restart helps, since the node has tried to recover by itself. */
+  static final Duration APPLY_DEAD = Duration.ofSeconds(60);
+
+  /**
+   * The time after which an ended replica counts as dead. The node restarts a replica half a minute
+   * after its last start.
+   */
+  static final Duration REPLICA_DEAD = Duration.ofSeconds(90);
+
+  /** The extra time that the leader must be silent, so that one unlucky check does not count. */
+  static final Duration CUT_OFF = Duration.ofSeconds(1);
+
+  private final long silentMillis;
+  private final StallTimer disk = standstill();
+  private final StallTimer apply = standstill();
+  private final StallTimer replica = standstill();
+  private final StallTimer contact = standstill();
+
+  /**
+   * Creates the judge of a node, which is healthy at first.
+   *
+   * @param electionTimeout the longest time that a follower waits for a silent leader
+   */
+  public HealthEvaluator(Duration electionTimeout) {
+    silentMillis = 2 * electionTimeout.toMillis();
+  }
+
+  private static StallTimer standstill() {
+    return new StallTimer(PERIOD.multipliedBy(2));
+  }
+
+  /** Returns the node's health. */
+  public HealthStatus judge(ProgressSample now, long nanoTime) {
+    Duration writeStall = disk.look(now.writing(), now.writes(), nanoTime);
+    // While the disk hangs, nothing that needs it can progress, and no restart would help.
+    boolean diskWorks = writeStall.compareTo(DISK_STALLED) < 0;
+    Duration applyStall =
+        apply.look(diskWorks && now.committed() > now.applied(), now.applied(), nanoTime);
+    Duration absence = replica.look(diskWorks && now.ended(), 0, nanoTime);
+    Duration silence = contact.look(now.contactMillis() > silentMillis, 0, nanoTime);
+    return new HealthStatus(
+        notReady(now, writeStall, applyStall, silence), ailment(applyStall, absence));
+  }
+
+  private static @Nullable NotReady notReady(
+      ProgressSample now, Duration writeStall, Duration applyStall, Duration silence) {
+    if (writeStall.compareTo(DISK_STALLED) >= 0) {
+      return new NotReady(
+          HealthStatus.DISK_STALLED,
+          "the disk has not completed a write to the log for "
+              + writeStall.toSeconds()
+              + " s; check the disk; once it works, the node serves again by itself");
+    }
+    if (silence.compareTo(CUT_OFF) >= 0) {
+      return new NotReady(
+          "cut_off",
+          "the node has not heard from the leader for "
+              + now.contactMillis() / 1_000
+              + " s; check the network between the nodes");
+    }
+    return applyStall.compareTo(APPLY_STALLED) >= 0
+        ? new NotReady(
+            "apply_stalled",
+            "entry "
+                + (now.applied() + 1)
+                + " is committed, but has not been applied for "
+                + applyStall.toSeconds()
+                + " s; see the node's log")
+        : null;
+  }
+
+  private static @Nullable FatalCondition ailment(Duration applyStall, Duration absence) {
+    if (applyStall.compareTo(APPLY_DEAD) >= 0) {
+      return new FatalCondition(
+          "apply_stalled",
+          "committed entries have not been applied for "
+              + applyStall.toSeconds()
+              + " s; keep the node's log, then restart it");
+    }
+    return absence.compareTo(REPLICA_DEAD) >= 0
+        ? new FatalCondition(
+            "replica_ended",
+            "the node has taken no part in its cluster for "
+                + absence.toSeconds()
+                + " s, and does not recover by itself; keep its log, then restart it")
+        : null;
+  }
+}

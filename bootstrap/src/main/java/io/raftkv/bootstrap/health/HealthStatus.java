@@ -1,0 +1,23 @@
+package io.raftkv.bootstrap.health;
+
+import io.raftkv.application.api.NodeStatus;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The health of a node.
+ *
+ * @param notReady why the node should get no traffic; null if it should get traffic
+ * @param ailment why the node should be restarted; null if a restart would not help
+ */
+public record HealthStatus(
+    NodeStatus.@Nullable NotReady notReady, NodeStatus.@Nullable FatalCondition ailment) {
+  /** The health of a node without any problem. */
+  public static final HealthStatus WELL = new HealthStatus(null, null);
+
+  static final String DISK_STALLED = "disk_stalled";
+
+  /** Returns whether the log's disk is stalled. */
+  public boolean isDiskStalled() {
+    return notReady != null && notReady.code().equals(DISK_STALLED);
+  }
+}

@@ -1,0 +1,116 @@
+package io.raftkv.bootstrap.health;
+
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryUsage;
+import java.time.Duration;
+
+/**
+ * Keeps the heap near the size that its content needs. The serial collector would fill the whole
+ * heap with garbage before it collects the old generation for the first time, and a server that
+ * holds a few megabytes would grow to gigabytes. Other collectors take care of this themselves.
+ *
+ * <p>A collection stops the server, and the longer the more content there is. So a busy server
+ * collects rarely, and one with much data leaves the decision to the JVM. For one thread.
+ */
+public final class HeapTrimmer {
+  /** The time between two looks. */
+  public static final Duration PERIOD = Duration.ofSeconds(1);
+
+  /** The serial collector's name for its old generation. */
+  private static final String OLD_GENERATION = "Tenured Gen";
+
+  private static final long MIB = 1L << 20;
+
+  /** The content from which on a collection would take too long. */
+  private static final long CONTENT_MAX = 256 * MIB;
+
+  /** The least garbage for which an idle server collects. */
+  private static final long GARBAGE_MIN = 32 * MIB;
+
+  /** The garbage for which a busy server collects, even if it has little content. */
+  private static final long GARBAGE_BUSY = 96 * MIB;
+
+  /** The number of looks without a change after which the server counts as idle. */
+  private static final int IDLE_LOOKS = 10;
+
+  private final Heap heap;
+  private long before;
+  private int unchanged;
+
+  /** The old generation of the heap. */
+  interface Heap {
+    /** Returns the bytes in use, garbage included. */
+    long used();
+
+    /** Returns the bytes that were in use after the last full collection; 0 if there was none. */
+    long content();
+
+    /** Collects all garbage. */
+    void collect();
+  }
+
+  HeapTrimmer(Heap heap) {
+    this.heap = heap;
+  }
+
+  /** Creates the keeper of this process's heap. */
+  public static HeapTrimmer ofThisProcess() {
+    return ManagementFactory.getMemoryPoolMXBeans().stream()
+        .filter(pool -> pool.getName().equals(OLD_GENERATION))
+        .map(pool -> new HeapTrimmer(heap(pool)))
+        .findFirst()
+        .orElseGet(() -> new HeapTrimmer(new NoHeap()));
+  }
+
+  /** The heap of a collector that gives memory back by itself. */
+  private static final class NoHeap implements Heap {
+    @Override
+    public long used() {
+      return 0;
+    }
+
+    @Override
+    public long content() {
+      return 0;
+    }
+
+    @Override
+    public void collect() {}
+  }
+
+  private static Heap heap(MemoryPoolMXBean pool) {
+    return new Heap() {
+      @Override
+      public long used() {
+        return pool.getUsage().getUsed();
+      }
+
+      @Override
+      public long content() {
+        MemoryUsage afterCollection = pool.getCollectionUsage();
+        return afterCollection == null ? 0 : afterCollection.getUsed();
+      }
+
+      @Override
+      public void collect() {
+        System.gc();
+      }
+    };
+  }
+
+  /** Collects the garbage if there is too much of it. */
+  public void look() {
+    long used = heap.used();
+    long content = heap.content();
+    unchanged = used == before ? unchanged + 1 : 0;
+    before = used;
+    long allowed = unchanged >= IDLE_LOOKS ? GARBAGE_MIN : Math.max(GARBAGE_BUSY, 2 * content);
+    long known = content == 0 ? used : content; // before the first collection, all may be content
+    if (known <= CONTENT_MAX && used - content > allowed) {
+      heap.collect();
+      before = heap.used();
+      unchanged = 0;
+    }
+  }
+}

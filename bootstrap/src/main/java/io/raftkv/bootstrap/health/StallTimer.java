@@ -1,0 +1,40 @@
+package io.raftkv.bootstrap.health;
+
+import java.time.Duration;
+
+/**
+ * A measurement of how long something has not progressed although it should. One thread checks it
+ * regularly. A gap between two checks, because the process was stopped or the machine busy, counts
+ * as one step at most: nothing could progress then.
+ */
+final class StallTimer {
+  private final long stepNanos;
+  private long position;
+  private long lookedNanos;
+  private long stillNanos;
+  private boolean begun;
+
+  /** Creates a measurement. The step is the most time that counts between two checks. */
+  StallTimer(Duration step) {
+    stepNanos = step.toNanos();
+  }
+
+  /**
+   * Checks the progress.
+   *
+   * @param due whether there should be progress at all
+   * @param now the position that the work has reached
+   * @return how long the position has been the same although there should be progress
+   */
+  Duration look(boolean due, long now, long nanoTime) {
+    if (due && begun && now == position) {
+      stillNanos += Math.clamp(nanoTime - lookedNanos, 0, stepNanos);
+    } else {
+      stillNanos = 0;
+    }
+    begun = due;
+    position = now;
+    lookedNanos = nanoTime;
+    return Duration.ofNanos(stillNanos);
+  }
+}

@@ -1,0 +1,121 @@
+package io.raftkv.bootstrap.limits;
+
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.application.edge.ConnectionLimit;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A watch over the connections of each listener. It exports their number as metrics, and warns when
+ * a listener has reached its limit. Thread-safe, but only one thread may call {@link #look}.
+ */
+public final class ConnectionMonitor {
+  /** The time without a refused connection after which a listener no longer counts as full. */
+  static final Duration OVER = Duration.ofSeconds(30);
+
+  private static final Logger LOG = LogManager.getLogger(ConnectionMonitor.class);
+
+  private final MeterRegistry registry;
+  private final boolean countsPlain;
+  private final LongSupplier nanoTime;
+  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+  /**
+   * Creates a watch without any listeners.
+   *
+   * @param countsPlain whether the listeners accept both kinds of connections, TLS and plain
+   */
+  public ConnectionMonitor(MeterRegistry registry, boolean countsPlain, LongSupplier nanoTime) {
+    this.registry = registry;
+    this.countsPlain = countsPlain;
+    this.nanoTime = nanoTime;
+  }
+
+  private static final class Listener {
+    private final String name;
+    private final ConnectionLimit limit;
+    private long crowded;
+    private long crowdedNanos;
+    private volatile boolean full;
+
+    Listener(String name, ConnectionLimit limit) {
+      this.name = name;
+      this.limit = limit;
+    }
+
+    String text() {
+      return "all " + limit.max() + " connections to the " + name + " port are taken";
+    }
+  }
+
+  /**
+   * Adds a listener to the watch.
+   *
+   * @param name the listener's label in the metrics: http, grpc or peer
+   */
+  public void add(String name, ConnectionLimit limit) {
+    listeners.add(new Listener(name, limit));
+    Gauge.builder("raftkv_connections", limit, ConnectionLimit::open)
+        .description("connections that are open")
+        .tag("port", name)
+        .register(registry);
+    Gauge.builder("raftkv_connections_max", limit, ConnectionLimit::max)
+        .description("connections that there may be")
+        .tag("port", name)
+        .register(registry);
+    FunctionCounter.builder("raftkv_connections_excess", limit, ConnectionLimit::crowded)
+        .description("connections that came while there were as many as there may be")
+        .tag("port", name)
+        .register(registry);
+    if (countsPlain) {
+      Gauge.builder("raftkv_plain_connections", limit, ConnectionLimit::plainOpen)
+          .description("connections without TLS that are open")
+          .tag("port", name)
+          .register(registry);
+      FunctionCounter.builder(
+              "raftkv_plain_connections_accepted", limit, ConnectionLimit::plainAccepted)
+          .description("connections without TLS that were accepted")
+          .tag("port", name)
+          .register(registry);
+    }
+  }
+
+  /** Checks each listener, and logs when it has become full and when it no longer is. */
+  public void look() {
+    long now = nanoTime.getAsLong();
+    for (Listener one : listeners) {
+      long crowded = one.limit.crowded();
+      if (crowded > one.crowded) {
+        one.crowded = crowded;
+        one.crowdedNanos = now;
+        if (!one.full) {
+          one.full = true;
+          LOG.warn(
+              "{}: new ones are refused, except for health checks by HTTP; close connections, or"
+                  + " raise performance.max_connections and the limit of open files",
+              one.text());
+        }
+      } else if (one.full && now - one.crowdedNanos > OVER.toNanos()) {
+        one.full = false;
+        LOG.info("the {} port has free connections again", one.name);
+      }
+    }
+  }
+
+  /** Returns a warning about a listener that is full; null if none is. */
+  public @Nullable String warning() {
+    for (Listener one : listeners) {
+      if (one.full) {
+        return one.text();
+      }
+    }
+    return null;
+  }
+}

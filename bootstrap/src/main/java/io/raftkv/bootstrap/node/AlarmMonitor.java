@@ -1,0 +1,127 @@
+package io.raftkv.bootstrap.node;
+
+import io.raftkv.application.api.AccessControl;
+import io.raftkv.application.api.Cluster;
+import io.raftkv.application.api.Cluster.Member;
+import io.raftkv.application.api.NodeCondition;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.port.Replication;
+import io.raftkv.application.shard.ShardedStatistics;
+import io.raftkv.bootstrap.access.SecretFingerprints;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.health.AlarmRules;
+import io.raftkv.bootstrap.health.Alarms;
+import io.raftkv.bootstrap.limits.ConnectionMonitor;
+import io.raftkv.bootstrap.metrics.BackupMeters;
+import io.raftkv.bootstrap.metrics.DiskMeters;
+import io.raftkv.bootstrap.tls.NodeTls;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.lang.management.ManagementFactory;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A regular look at all that can be an alarm. It keeps the node's condition up to date. One thread
+ * calls {@link #look}, which does not block.
+ */
+@Singleton
+final class AlarmMonitor {
+  private final List<String> secrets;
+  private final AccessControl access;
+  private final LatestCondition condition;
+  private final ReplicaHost groups;
+  private final Cluster cluster;
+  private final Replication replication;
+  private final Optional<NodeTls> tls;
+  private final NodeEncryption encryption;
+  private final ConnectionMonitor connections;
+  private final Optional<BackupMeters> backups;
+  private final InstantSource clock;
+  private final Alarms alarms;
+  private final AlarmRules judge;
+  private volatile List<String> secretMarks = List.of();
+  private boolean marked;
+
+  @Inject
+  AlarmMonitor(
+      Configuration configuration,
+      AccessControl access,
+      LatestCondition condition,
+      ReplicaHost groups,
+      Cluster cluster,
+      Replication replication,
+      Optional<NodeTls> tls,
+      NodeEncryption encryption,
+      ConnectionMonitor connections,
+      Optional<BackupMeters> backups,
+      InstantSource clock) {
+    this.secrets = configuration.value(Settings.JWT_SECRET);
+    this.access = access;
+    this.condition = condition;
+    this.groups = groups;
+    this.cluster = cluster;
+    this.replication = replication;
+    this.tls = tls;
+    this.encryption = encryption;
+    this.connections = connections;
+    this.backups = backups;
+    this.clock = clock;
+    this.alarms = new Alarms(clock);
+    this.judge = new AlarmRules(alarms, configuration.electionTimeout());
+  }
+
+  /**
+   * Judges the node.
+   *
+   * @param disk the free space for the data; null while nobody measures it
+   */
+  void look(@Nullable DiskMeters disk) {
+    StoreStatistics statistics = ShardedStatistics.of(groups);
+    long freeBytes = disk == null ? -1 : disk.freeBytes();
+    if (groups.first().store().isOpen()) { // while the log is replayed, the size is one of the past
+      judge.store(statistics, ShardedStatistics.refusedForRoom(groups));
+    }
+    judge.disk(freeBytes, disk == null ? -1 : disk.sizeBytes());
+    judge.connections(connections.warning());
+    tls.ifPresent(own -> judge.certificate(own.ends(), clock.instant()));
+    judge.masterKey(encryption.problem());
+    compare();
+    condition.set(
+        new NodeCondition(
+            cluster.leadership().term(),
+            ManagementFactory.getRuntimeMXBean().getUptime(),
+            statistics.memoryBytes(),
+            statistics.quotaBytes(),
+            freeBytes,
+            backups.map(BackupMeters::newestMillis).orElse(0L),
+            statistics.appliedIndex(),
+            statistics.stateHash(),
+            alarms.all(),
+            secretMarks));
+  }
+
+  private void compare() {
+    Refusal obstacle = replication.log().obstacle();
+    // A node that was removed, or is out of service, knows nothing about the others.
+    boolean takesPart = obstacle == null || obstacle == Refusal.NO_LEADER;
+    List<Member> members = takesPart ? cluster.lastReported() : List.of();
+    judge.members(obstacle == null, members, System.nanoTime());
+    judge.secrets(secretMarks, members);
+    Replication.Participation part = replication.participation();
+    judge.comparison(part.mismatches(), part.clockAheadMillis());
+    UUID clusterId = cluster.id();
+    if (!marked && clusterId != null && !secrets.isEmpty() && access.hasAccounts()) {
+      marked = true;
+      var _ =
+          CompletableFuture.supplyAsync(() -> SecretFingerprints.of(secrets, clusterId))
+              .thenAccept(marks -> secretMarks = marks);
+    }
+  }
+}

@@ -1,0 +1,247 @@
+package io.raftkv.bootstrap.node;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.port.LogStart;
+import io.raftkv.domain.shard.Shard;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's replica of one shard, from its opening to the deletion of its files. One thread calls
+ * {@link #look}, which hands one slow step at a time to an executor. Any thread may call the other
+ * methods.
+ */
+final class HostedReplica {
+  private static final Logger LOG = LogManager.getLogger(HostedReplica.class);
+
+  /** The pause after a failure, and between two questions about this node's membership. */
+  private static final Duration AGAIN = Duration.ofSeconds(3);
+
+  /** The time for which a node that has started waits for the shard to get a leader. */
+  private static final Duration ELECTION = Duration.ofSeconds(5);
+
+  private final long id;
+  private final String nodeId;
+  private final ShardFolders folders;
+  private final Function<Map<String, String>, Group> creation;
+  private final Predicate<Collection<String>> dismissal;
+  private final Executor slow;
+  private final LongSupplier nanoTime;
+  private volatile @Nullable Group group;
+  private volatile boolean busy; // hands the plain fields from one thread to the next
+  private volatile boolean starting;
+  private volatile boolean gone;
+  private boolean knowsFounders;
+  private boolean leaving;
+  private boolean stopped; // guarded by this
+  private long dueNanos;
+  private long ledNanos;
+  private @Nullable String trouble;
+  private @Nullable CompletableFuture<?> catchingUp;
+
+  /**
+   * Creates a replica that is not open yet.
+   *
+   * @param creation creates the group with these first members, or with none to join it
+   * @param dismissal asks the nodes at these addresses whether the group goes on without this node
+   */
+  HostedReplica(
+      long id,
+      String nodeId,
+      ShardFolders folders,
+      Function<Map<String, String>, Group> creation,
+      Predicate<Collection<String>> dismissal,
+      Executor slow,
+      LongSupplier nanoTime) {
+    this.id = id;
+    this.nodeId = nodeId;
+    this.folders = folders;
+    this.creation = creation;
+    this.dismissal = dismissal;
+    this.slow = slow;
+    this.nanoTime = nanoTime;
+    this.dueNanos = nanoTime.getAsLong();
+  }
+
+  /** Returns the group; null while it is not open. */
+  @Nullable Group group() {
+    return group;
+  }
+
+  /** Returns whether the replica was on disk at the node's start, and is still catching up. */
+  boolean isStarting() {
+    return starting;
+  }
+
+  /** Returns whether the files are deleted. The object has no further use then. */
+  boolean isGone() {
+    return gone;
+  }
+
+  /** Opens a replica that is on disk, without the table: the others may need its vote. */
+  void resume() {
+    if (folders.hasMember(id)) {
+      starting = true;
+      begin(() -> open(Map.of()));
+    }
+  }
+
+  /**
+   * Begins the step that is due.
+   *
+   * @param shard the row in a table that has caught up since the start; null if the shard is no
+   *     more
+   * @param isUntouched whether this node is sure that it has lost no files of the shard
+   */
+  void look(@Nullable Shard shard, boolean isUntouched) {
+    if (busy || gone) {
+      return;
+    }
+    Group open = group;
+    boolean isDue = nanoTime.getAsLong() - dueNanos >= 0;
+    if (leaving
+        || shard == null
+        || (open != null && open.replication().log().obstacle() == Refusal.REMOVED)) {
+      if (!leaving || isDue) {
+        begin(this::leave);
+      }
+      return;
+    }
+    boolean isWanted = shard.replicas().containsKey(nodeId);
+    boolean founds =
+        isWanted
+            && shard.stage() == Shard.Stage.FILLING
+            && shard.attempt() == 0
+            && (isUntouched || folders.hasMember(id));
+    if (!isWanted || open == null || !shard.isLive() || founds) {
+      starting = false;
+    }
+    if (open != null) {
+      catchUp(open);
+    }
+    if (open != null && founds && !knowsFounders) {
+      begin(() -> open(shard.replicas())); // a log without entries does not name the members
+    } else if (isDue && (open == null || !isWanted)) {
+      begin(
+          () -> {
+            if ((!isWanted || trouble != null) && dismissal.test(shard.replicas().values())) {
+              leave();
+            } else if (open == null) {
+              open(founds ? shard.replicas() : Map.of());
+            }
+          });
+    }
+  }
+
+  private void catchUp(Group open) {
+    if (open.readGate().hasCaughtUp()) {
+      starting = false;
+      return;
+    }
+    if (open.replication().cluster().leadership().leaderId() != null
+        && !open.replication().participation().joining()) {
+      ledNanos = nanoTime.getAsLong();
+    }
+    if (nanoTime.getAsLong() - ledNanos > ELECTION.toNanos()) {
+      starting = false;
+    }
+    if (open.replication().log().obstacle() == null
+        && (catchingUp == null || catchingUp.isDone())) {
+      catchingUp = open.readGate().whenCaughtUp();
+    }
+  }
+
+  private void begin(Runnable step) {
+    busy = true;
+    slow.execute(
+        () -> {
+          PeriodicTasks.run(step);
+          dueNanos = nanoTime.getAsLong() + AGAIN.toNanos();
+          busy = false;
+        });
+  }
+
+  private void open(Map<String, String> founders) {
+    close();
+    knowsFounders = !founders.isEmpty();
+    Group next = creation.apply(founders);
+    String why = null;
+    try {
+      if (next.start() instanceof LogStart.Refused(String reason)) {
+        why = reason;
+      }
+    } catch (IOException | RuntimeException e) {
+      why = e.toString();
+    }
+    synchronized (this) {
+      if (why == null && !stopped) {
+        next.store().open();
+        next.watches().start();
+        trouble = null;
+        ledNanos = nanoTime.getAsLong();
+        group = next;
+        LOG.info("opened shard {}", id);
+        return;
+      }
+      if (!stopped && !Objects.equals(why, trouble)) {
+        LOG.error(
+            "shard {} cannot be opened; this node asks the others for its keys, and keeps trying."
+                + " To get a new replica, move the shard to another node. The cause: {}",
+            id,
+            why);
+      }
+    }
+    trouble = why;
+    close(next);
+  }
+
+  private void leave() {
+    leaving = true;
+    starting = false;
+    close();
+    try {
+      folders.delete(id);
+      gone = true;
+      LOG.info("removed the files of shard {}, which has ended or goes on without them", id);
+    } catch (IOException e) {
+      LOG.warn("the files of shard {} could not be deleted; trying again: {}", id, e.toString());
+    }
+  }
+
+  /** Closes the group for good, and keeps its files. Blocks. */
+  synchronized void stop() {
+    stopped = true;
+    close();
+  }
+
+  private synchronized void close() {
+    Group open = group;
+    group = null;
+    if (open != null) {
+      open.watches().stop();
+      close(open);
+    }
+  }
+
+  /** Closes the queue of writes and the log of a group. Blocks. */
+  static void close(Group group) {
+    group.commit().close();
+    try {
+      group.replication().log().close();
+    } catch (IOException e) {
+      LOG.error("the log was not closed cleanly; the next start recovers it", e);
+    }
+  }
+}

@@ -1,0 +1,27 @@
+package io.raftkv.bootstrap.node;
+
+import io.raftkv.application.api.NodeCondition;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's condition when it was last judged. {@link AlarmMonitor} sets it twice a second; the
+ * node's answers to operators and its reports to other nodes carry it. Thread-safe.
+ */
+@Singleton
+final class LatestCondition {
+  private volatile @Nullable NodeCondition latest;
+
+  @Inject
+  LatestCondition() {}
+
+  void set(NodeCondition condition) {
+    latest = condition;
+  }
+
+  /** Returns the condition; null until the node was first judged. */
+  @Nullable NodeCondition latest() {
+    return latest;
+  }
+}

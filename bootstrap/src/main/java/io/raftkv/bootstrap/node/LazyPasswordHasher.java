@@ -1,0 +1,47 @@
+package io.raftkv.bootstrap.node;
+
+import io.raftkv.application.port.Passwords;
+import io.raftkv.bootstrap.access.BcryptPasswords;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Hashes passwords by threads that start with the first password. Thread-safe. */
+@Singleton
+final class LazyPasswordHasher implements Passwords, AutoCloseable {
+  /** The least cost that OWASP recommends; a check takes about a tenth of a second. */
+  private static final int BCRYPT_COST = 10;
+
+  private @Nullable BcryptPasswords started; // guarded by this
+
+  @Inject
+  LazyPasswordHasher() {}
+
+  private synchronized BcryptPasswords passwords() {
+    BcryptPasswords passwords = started;
+    if (passwords == null) {
+      passwords = new BcryptPasswords(BCRYPT_COST);
+      started = passwords;
+    }
+    return passwords;
+  }
+
+  @Override
+  public CompletableFuture<String> hash(String password) {
+    return passwords().hash(password);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> matches(String password, String hash) {
+    return passwords().matches(password, hash);
+  }
+
+  /** Stops the threads, if there are any. */
+  @Override
+  public synchronized void close() {
+    if (started != null) {
+      started.close();
+    }
+  }
+}

@@ -1,0 +1,247 @@
+package io.raftkv.bootstrap.node;
+
+import dagger.Lazy;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.backup.BackupSchedule;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.service.LeaseExpirer;
+import io.raftkv.application.shard.AuthStatePropagator;
+import io.raftkv.application.shard.IntentResolver;
+import io.raftkv.application.shard.LeaseCopies;
+import io.raftkv.application.shard.RangeTransferWorker;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.health.DiskMonitor;
+import io.raftkv.bootstrap.health.HealthEvaluator;
+import io.raftkv.bootstrap.health.HeapTrimmer;
+import io.raftkv.bootstrap.metrics.DiskMeters;
+import io.raftkv.bootstrap.tls.NodeTls;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/**
+ * The periodic tasks of a node. Tasks that do not block share one thread. Tasks that read files or
+ * use the data's disk have other threads, so that certificates are renewed even while that disk
+ * hangs.
+ */
+@Singleton
+final class PeriodicTasks {
+  private static final Logger LOG = LogManager.getLogger(PeriodicTasks.class);
+  private static final Duration EXPIRY = Duration.ofMillis(100);
+  private static final Duration CATCH_UP = Duration.ofMillis(50);
+  private static final Duration JOIN = Duration.ofMillis(500);
+  private static final Duration KEY_USE = Duration.ofMinutes(1);
+  private static final Duration UPKEEP = Duration.ofMillis(200);
+  private static final Duration OVERDUE = Duration.ofMillis(250);
+  private static final Duration FILES = Duration.ofSeconds(2);
+  private static final Duration BACKUPS = Duration.ofMillis(500);
+  private static final Duration SHARDS = Duration.ofMillis(200);
+  private static final Duration MEMBERS = Duration.ofSeconds(1);
+
+  private final Configuration configuration;
+  private final MeterRegistry registry;
+  private final Group group;
+  private final ReplicaHost shards;
+  private final RangeTransferWorker mover;
+  private final Lazy<ShardMaintenance> shardUpkeep;
+  private final NodeState status;
+  private final AuthMaintenance upkeep;
+  private final HealthMonitor health;
+  private final ReadWarmup reads;
+  private final DiskMonitor disk;
+  private final Endpoints endpoints;
+  private final Optional<NodeTls> tls;
+  private final NodeEncryption encryption;
+  private final Optional<BackupSchedule> schedule;
+  private final ScheduledExecutorService executor = thread("raftkv-ticks");
+  private final ScheduledExecutorService files = thread("raftkv-files");
+  private final ScheduledExecutorService dataDisk = thread("raftkv-data-disk");
+  private final ScheduledExecutorService backups = thread("raftkv-backups");
+  private final ScheduledExecutorService keys = thread("raftkv-keys");
+  private final ScheduledExecutorService opening = thread("raftkv-shards");
+  private final ScheduledExecutorService moving = thread("raftkv-moves");
+  private final ExecutorService moves =
+      Executors.newCachedThreadPool(Thread.ofPlatform().name("raftkv-move").daemon().factory());
+  private final ScheduledExecutorService planning = thread("raftkv-planning");
+  private final ScheduledExecutorService halving = thread("raftkv-halving");
+
+  @Inject
+  PeriodicTasks(
+      Configuration configuration,
+      MeterRegistry registry,
+      Group group,
+      ReplicaHost shards,
+      RangeTransferWorker mover,
+      Lazy<ShardMaintenance> shardUpkeep,
+      NodeState status,
+      AuthMaintenance upkeep,
+      HealthMonitor health,
+      ReadWarmup reads,
+      DiskMonitor disk,
+      Endpoints endpoints,
+      Optional<NodeTls> tls,
+      NodeEncryption encryption,
+      Optional<BackupSchedule> schedule) {
+    this.configuration = configuration;
+    this.registry = registry;
+    this.group = group;
+    this.shards = shards;
+    this.mover = mover;
+    this.shardUpkeep = shardUpkeep;
+    this.status = status;
+    this.upkeep = upkeep;
+    this.health = health;
+    this.reads = reads;
+    this.disk = disk;
+    this.endpoints = endpoints;
+    this.tls = tls;
+    this.encryption = encryption;
+    this.schedule = schedule;
+  }
+
+  private static ScheduledExecutorService thread(String name) {
+    return Executors.newSingleThreadScheduledExecutor(
+        task -> Thread.ofPlatform().name(name).daemon().unstarted(task));
+  }
+
+  /** Starts the tasks of a node that listens, even before it serves. */
+  void watch(boolean ownsJvm, HeapGuard guard) {
+    tls.ifPresent(own -> every(FILES, files, own::look));
+    every(HealthEvaluator.PERIOD, health::look);
+    every(HealthEvaluator.PERIOD, endpoints::look);
+    if (ownsJvm) {
+      every(UPKEEP, () -> guard.look(() -> status.status().notReady() == null));
+      every(HeapTrimmer.PERIOD, HeapTrimmer.ofThisProcess()::look);
+    }
+    every(DiskMonitor.PERIOD, dataDisk, disk::look);
+    Set<Path> folders =
+        new LinkedHashSet<>(
+            List.of(configuration.value(Settings.DATA_DIR), configuration.logFolder()));
+    DiskMeters room = new DiskMeters(registry, List.copyOf(folders));
+    health.knowsRoom(room);
+    every(FILES, dataDisk, room::look);
+  }
+
+  /** Starts the tasks of a node that serves. */
+  void serve() {
+    reads.look(); // has an answer at once if there are no peers
+    every(CATCH_UP, reads::look); // even if no client reads
+    every(EXPIRY, this::sweepAll);
+    every(LeaseExpirer.PERIOD, group.leaseClock()::tick);
+    every(OVERDUE, this::abandonOverdue);
+    if (configuration.value(Settings.RAFT_ENABLED)) {
+      lookAfterShards();
+    }
+    every(UPKEEP, upkeep::lookAfter);
+    every(KEY_USE, upkeep::noteUse);
+    encryption.period().ifPresent(period -> every(period, keys, encryption::look));
+    schedule.ifPresent(due -> every(BACKUPS, backups, () -> backUp(due)));
+    if (!configuration.value(Settings.JOIN_ADDR).isEmpty()) {
+      JoinClient request = JoinClient.of(group.replication(), configuration, tls);
+      every(
+          JOIN,
+          () -> {
+            var _ = request.ask();
+          });
+    }
+  }
+
+  private void lookAfterShards() {
+    shards.distant().survey().searchOn(halving);
+    every(SHARDS, opening, shards::look);
+    every(SHARDS, moving, this::moveKeys);
+    every(SHARDS, new LeaseCopies(shards)::endOrphans);
+    every(SHARDS, new AuthStatePropagator(shards)::lookAfterOwn);
+    shardUpkeep.get().tasks().forEach(task -> every(MEMBERS, planning, task));
+    every(SHARDS, planning, shards.distant().survey()::limitWrites);
+    every(SHARDS, new IntentResolver(shards, System::nanoTime)::look);
+  }
+
+  private void moveKeys() {
+    mover.start(move -> moves.execute(() -> run(move)));
+  }
+
+  private void abandonOverdue() {
+    group.commit().abandonOverdue();
+    shards.shards().forEach(shard -> shard.commit().abandonOverdue());
+  }
+
+  private void sweepAll() {
+    sweep(group);
+    shards.shards().forEach(PeriodicTasks::sweep);
+  }
+
+  /**
+   * Takes a backup if it is due, while the node is ready and knows all acknowledged writes, or has
+   * lost its leader.
+   */
+  private void backUp(BackupSchedule due) {
+    NodeStatus.NotReady why = status.status().notReady();
+    if (why == null || why.code().equals(NodeState.NO_LEADER)) {
+      due.takeIfDue(why == null);
+    } else {
+      due.refuseRequests("the node is not ready (" + why.code() + ")");
+    }
+  }
+
+  private static void sweep(Group group) {
+    var _ =
+        group
+            .expiry()
+            .sweep()
+            .whenComplete(
+                (outcome, fault) -> {
+                  if (fault != null) {
+                    LOG.error("expired keys could not be removed; retrying", fault);
+                  }
+                });
+  }
+
+  private void every(Duration period, Runnable task) {
+    every(period, executor, task);
+  }
+
+  private static void every(Duration period, ScheduledExecutorService thread, Runnable task) {
+    var _ =
+        thread.scheduleWithFixedDelay(
+            () -> run(task), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Runs a task. The executor alone would hide an Error, and never run the task again. */
+  static void run(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException fault) {
+      LOG.error("a periodic task failed; it runs again", fault);
+    } catch (Error fault) {
+      Thread thread = Thread.currentThread();
+      thread.getUncaughtExceptionHandler().uncaughtException(thread, fault);
+    }
+  }
+
+  void stop() {
+    executor.shutdownNow();
+    files.shutdownNow();
+    dataDisk.shutdownNow();
+    backups.shutdownNow();
+    keys.shutdownNow();
+    opening.shutdownNow();
+    moving.shutdownNow();
+    moves.shutdownNow();
+    planning.shutdownNow();
+    halving.shutdownNow();
+  }
+}

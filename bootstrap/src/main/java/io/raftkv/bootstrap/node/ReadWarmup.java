@@ -1,0 +1,73 @@
+package io.raftkv.bootstrap.node;
+
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.port.ReadBarrier;
+import io.raftkv.application.service.ReadGate;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The reads that a node makes after its start until one is answered promptly. The first read ends
+ * once the node has applied all that was acknowledged before. Under load it lacks later entries
+ * then, and the next read waits for those.
+ */
+@Singleton
+final class ReadWarmup {
+  /** The longest time for a read in a node that is ready. */
+  static final Duration PROMPT = Duration.ofSeconds(1);
+
+  /**
+   * The time after the first answer when the node counts as ready all the same. If every read takes
+   * long, a slow node is better than none.
+   */
+  static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  private final ReadGate readGate;
+  private final LongSupplier nanoTime;
+  private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+  private volatile @Nullable Long answeredNanos; // the time of the first answer
+  private volatile boolean prompt;
+
+  @Inject
+  ReadWarmup(ReadGate readGate) {
+    this(readGate, System::nanoTime);
+  }
+
+  ReadWarmup(ReadGate readGate, LongSupplier nanoTime) {
+    this.readGate = readGate;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Returns whether the node answers reads promptly. The result stays true. */
+  boolean arePrompt() {
+    return prompt;
+  }
+
+  /**
+   * Makes the next read, unless one was prompt or is under way. One thread calls this method at
+   * regular intervals. Does not block.
+   */
+  void look() {
+    if (!prompt && underWay.isDone()) {
+      long began = nanoTime.getAsLong();
+      underWay =
+          readGate
+              .whenReadable(ReadConsistency.LINEARIZABLE)
+              .thenAccept(reached -> judge(reached, began));
+    }
+  }
+
+  private void judge(ReadBarrier.Reached reached, long began) {
+    if (reached.refusal() == null) {
+      long now = nanoTime.getAsLong();
+      Long first = answeredNanos;
+      answeredNanos = first == null ? now : first;
+      prompt =
+          now - began <= PROMPT.toNanos() || (first != null && now - first >= PATIENCE.toNanos());
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package io.raftkv.bootstrap.node;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.application.api.Shards;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.BalancerOptions;
+import io.raftkv.application.shard.ReplicaReconciler;
+import io.raftkv.application.shard.ShardBalancer;
+import io.raftkv.application.shard.ShardedStores;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.ShardSettings;
+import io.raftkv.bootstrap.metrics.ShardMeters;
+import jakarta.inject.Inject;
+import jakarta.inject.Singleton;
+import java.util.List;
+import java.util.function.Supplier;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** The survey, the planning and the metrics of shards on a node of a cluster. For one thread. */
+@Singleton
+final class ShardMaintenance {
+  private static final Logger LOG = LogManager.getLogger(ShardBalancer.class);
+
+  private final ReplicaHost groups;
+  private final Shards shards;
+  private final Supplier<ShardMeters> register;
+  private final ShardBalancer planner;
+  private final ReplicaReconciler members;
+  private volatile @Nullable ShardMeters meters; // a cluster without shards has no series of them
+
+  @Inject
+  ShardMaintenance(
+      ReplicaHost groups,
+      Shards shards,
+      ShardedStores stores,
+      BalancerOptions rules,
+      GroupFactory factory,
+      MeterRegistry registry,
+      Configuration configuration) {
+    this.groups = groups;
+    this.shards = shards;
+    this.register =
+        () -> {
+          ShardMeters created = new ShardMeters(registry, configuration.value(Settings.NODE_ID));
+          created.bind(groups.distant(), stores.transactions());
+          return created;
+        };
+    this.planner = new ShardBalancer(groups, rules, System::nanoTime, this::changed);
+    this.members =
+        new ReplicaReconciler(
+            groups,
+            configuration.value(ShardSettings.BALANCE_LEADERS_EVERY),
+            System::nanoTime,
+            this::changed);
+    groups
+        .distant()
+        .survey()
+        .configure(configuration.value(ShardSettings.ZONE), factory.shardsMax());
+  }
+
+  /** Returns the tasks to run every second. None blocks. */
+  List<Runnable> tasks() {
+    return List.of(groups.distant().survey()::look, members::look, planner::look, this::measure);
+  }
+
+  private void changed(ShardBalancer.Kind kind, String text) {
+    meters().changed(kind);
+    if (kind == ShardBalancer.Kind.SPLIT_FAILED) {
+      LOG.warn("{}", text);
+    } else {
+      LOG.info("{}", text);
+    }
+  }
+
+  private synchronized ShardMeters meters() {
+    if (meters == null) {
+      meters = register.get();
+    }
+    return meters;
+  }
+
+  private void measure() {
+    if (meters != null || !groups.map().all().isEmpty()) {
+      long claims =
+          claims(groups.first())
+              + groups.shards().stream().mapToLong(ShardMaintenance::claims).sum();
+      meters().show(shards.list(), claims);
+    }
+  }
+
+  private static long claims(Group group) {
+    return group.stateMachine().territory().claims().open().size();
+  }
+}

@@ -1,0 +1,104 @@
+package io.raftkv.bootstrap.node;
+
+import io.raftkv.application.api.AccessControl;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.port.LogStart;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.NodeVersion;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TransitionSettings;
+import io.raftkv.domain.state.AppliedState;
+import jakarta.inject.Inject;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/** The line in the log that says that the node has started, and how. */
+final class StartupLog {
+  private static final Logger LOG = LogManager.getLogger(Node.class);
+
+  private final Configuration configuration;
+  private final AccessControl access;
+  private final Endpoints endpoints;
+  private final Group group;
+  private final NodeState status;
+
+  @Inject
+  StartupLog(
+      Configuration configuration,
+      AccessControl access,
+      Endpoints endpoints,
+      Group group,
+      NodeState status) {
+    this.configuration = configuration;
+    this.access = access;
+    this.endpoints = endpoints;
+    this.group = group;
+    this.status = status;
+  }
+
+  /** Logs the line of a node that began to start this many milliseconds ago. */
+  void log(LogStart.Ready ready, long millis) {
+    AppliedState view = group.stateMachine().view();
+    LOG.info(
+        "RaftKV {} {} in {} ms: mode={} {} data={} keys={} revision={}"
+            + " snapshot={} replayed={} insecure=[{}]",
+        NodeVersion.current(),
+        group.readGate().hasCaughtUp() ? "ready" : "listening to peers",
+        millis,
+        mode(),
+        endpoints.places(),
+        StartupErrors.absolute(configuration.value(Settings.DATA_DIR)),
+        view.keys(),
+        view.revision(),
+        ready.snapshotIndex(),
+        ready.replayed(),
+        String.join(", ", insecure()));
+    if (TransitionSettings.allowsPlain(configuration)) {
+      LOG.warn(
+          "tls.allow_plain is set: all ports also accept plain connections, even from nodes without"
+              + " a certificate; remove it once raftkv_plain_connections stays 0 on all nodes");
+    }
+    if (TransitionSettings.allowsAnonymous(configuration)) {
+      LOG.warn(
+          "auth.allow_anonymous is set: requests without credentials may read and change every"
+              + " key; remove it once all clients send credentials");
+    }
+    // Log collectors have no use for the line, but people who read text do.
+    if (configuration.value(Settings.LOG_FORMAT).equals("text")
+        && configuration.value(Settings.UI_ENABLED)) {
+      LOG.info(
+          "The web console is at {}://{}/ui",
+          configuration.value(Settings.TLS_ENABLED) ? "https" : "http",
+          status.address());
+    }
+  }
+
+  private List<String> insecure() {
+    List<String> insecure = new ArrayList<>();
+    if (!access.isEnabled()) {
+      // Clients need a certificate, but every valid one gives all rights.
+      insecure.add(
+          configuration.value(Settings.TLS_CLIENTS) ? "no access control" : "no authentication");
+    }
+    if (!configuration.value(Settings.TLS_ENABLED)) {
+      insecure.add("no TLS");
+    } else if (TransitionSettings.allowsPlain(configuration)) {
+      insecure.add("TLS is optional");
+    }
+    if (!configuration.value(Settings.SYNC_ON_WRITE)) {
+      insecure.add("writes are not synced");
+    }
+    return insecure;
+  }
+
+  private String mode() {
+    return configuration.value(Settings.RAFT_ENABLED)
+        ? "cluster node="
+            + configuration.value(Settings.NODE_ID)
+            + " raft="
+            + configuration.value(Settings.RAFT_ADDR)
+        : "standalone";
+  }
+}

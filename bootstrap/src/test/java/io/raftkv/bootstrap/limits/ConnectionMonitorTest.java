@@ -1,0 +1,38 @@
+package io.raftkv.bootstrap.limits;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftkv.application.edge.ConnectionLimit;
+import io.raftkv.bootstrap.metrics.MetricsRegistry;
+import org.junit.jupiter.api.Test;
+
+final class ConnectionMonitorTest {
+  private final PrometheusMeterRegistry registry = MetricsRegistry.registry();
+  private long nanos;
+
+  @Test
+  void aFullPortIsReportedUntilNoConnectionWasRefusedForAWhile() {
+    ConnectionMonitor watch = new ConnectionMonitor(registry, false, () -> nanos);
+    ConnectionLimit limit = new ConnectionLimit(1, 0, () -> nanos);
+    watch.add("http", limit);
+    var _ = limit.admit(() -> {});
+    watch.look();
+    assertNull(watch.warning(), "no connection was refused");
+    var _ = limit.admit(() -> {});
+    watch.look();
+    assertEquals("all 1 connections to the http port are taken", watch.warning());
+    nanos += ConnectionMonitor.OVER.toNanos();
+    watch.look();
+    assertEquals("all 1 connections to the http port are taken", watch.warning());
+    nanos++;
+    watch.look();
+    assertNull(watch.warning());
+    String scraped = registry.scrape();
+    assertTrue(scraped.contains("raftkv_connections{port=\"http\"} 1.0"), scraped);
+    assertTrue(scraped.contains("raftkv_connections_max{port=\"http\"} 1.0"), scraped);
+    assertTrue(scraped.contains("raftkv_connections_excess_total{port=\"http\"} 1.0"), scraped);
+  }
+}

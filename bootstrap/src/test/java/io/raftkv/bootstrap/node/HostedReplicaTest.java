@@ -1,0 +1,195 @@
+package io.raftkv.bootstrap.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.raftkv.adapters.raft.NetworkOptions;
+import io.raftkv.adapters.raft.PeerNetwork;
+import io.raftkv.adapters.raft.RaftGroup;
+import io.raftkv.adapters.raft.RaftOptions;
+import io.raftkv.adapters.raft.StartMode;
+import io.raftkv.adapters.storage.cache.NoPointReadCache;
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.codec.StorageBatchCodec;
+import io.raftkv.adapters.storage.member.MemberSnapshots;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.port.Replication;
+import io.raftkv.application.service.CommitOptions;
+import io.raftkv.bootstrap.health.DiskLatency;
+import io.raftkv.bootstrap.metrics.RaftMeters;
+import io.raftkv.bootstrap.metrics.WalMeters;
+import io.raftkv.bootstrap.metrics.WatchMeters;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.state.Retention;
+import io.raftkv.testkit.LoopbackPort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A replica keeps its files while its group may count on them, and never votes after a loss. */
+final class HostedReplicaTest {
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private final int port = LoopbackPort.next();
+  private final String absent = "127.0.0.1:" + LoopbackPort.next();
+  private final Shard forming =
+      new Shard(
+          1,
+          KeyRange.ALL,
+          Shard.Stage.FILLING,
+          0,
+          0,
+          Map.of("n1", "127.0.0.1:" + port, "n2", absent));
+  private final Shard serving = forming.withAttempt(1).in(Shard.Stage.SERVING, 0);
+  private final PeerNetwork network =
+      new PeerNetwork(
+          new NetworkOptions("n1", "1", "127.0.0.1:" + port, "127.0.0.1", port, null), () -> null);
+  private final ScheduledExecutorService watching = Executors.newSingleThreadScheduledExecutor();
+  private ShardFolders folders;
+  private HostedReplica hosted;
+  private boolean dismissed;
+  private long nanos;
+
+  @BeforeEach
+  void begin(@TempDir Path folder) {
+    folders = new ShardFolders(folder, folder.resolve("raft"));
+    hosted = host();
+  }
+
+  @AfterEach
+  void end() {
+    hosted.stop();
+    network.close();
+    watching.shutdown();
+  }
+
+  private HostedReplica host() {
+    return new HostedReplica(
+        1, "n1", folders, this::create, _ -> dismissed, Runnable::run, () -> nanos);
+  }
+
+  private Group create(Map<String, String> founders) {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    WalMeters meters = new WalMeters(registry, new DiskLatency());
+    RaftOptions raft =
+        new RaftOptions(
+            "shard-1",
+            folders.log(1),
+            MemberSnapshots.memberFile(folders.data(1)),
+            DataKeys.none(),
+            founders.isEmpty() ? new StartMode.Join() : new StartMode.CreateTogether(founders),
+            SECOND,
+            SECOND.multipliedBy(2),
+            SECOND,
+            1 << 20);
+    return new Group(
+        new GroupOptions(
+            new Retention(100, 1 << 20),
+            new CommitOptions(true, 10, 1 << 10, Duration.ZERO, 100, 1 << 20, SECOND),
+            1 << 20),
+        _ ->
+            new RaftGroup(
+                raft,
+                network,
+                new MemberSnapshots(folders.data(1), DataKeys.none(), 1_000, meters),
+                new StorageBatchCodec(),
+                RaftMeters.ofShard(registry, meters),
+                InstantSource.system()),
+        new NoPointReadCache(),
+        InstantSource.system(),
+        watching,
+        new WatchMeters(registry));
+  }
+
+  private void createAndStop() {
+    hosted.look(forming, true);
+    hosted.stop();
+    hosted = host();
+  }
+
+  private void lookLater(@Nullable Shard shard) {
+    nanos += 4 * SECOND.toNanos();
+    hosted.look(shard, false);
+  }
+
+  private Replication replication() {
+    return Objects.requireNonNull(hosted.group()).replication();
+  }
+
+  @Test
+  void aNodeThatMayHaveLostFilesWaitsToBeAdmitted() {
+    lookLater(forming);
+    assertFalse(folders.hasMember(1));
+    assertEquals(Refusal.RECOVERING, replication().log().obstacle());
+  }
+
+  @Test
+  void aFounderThatRestartsLearnsTheOtherFoundersAgain() {
+    createAndStop();
+    hosted.resume();
+    lookLater(forming);
+    assertEquals(2, replication().cluster().lastReported().size());
+  }
+
+  @Test
+  void theTableAloneDoesNotDeleteAReplica() {
+    Shard elsewhere = serving.on(Map.of("n2", absent));
+    hosted.look(forming, true);
+    lookLater(elsewhere);
+    assertNotNull(hosted.group());
+    dismissed = true;
+    lookLater(elsewhere);
+    assertFalse(folders.hasMember(1));
+  }
+
+  @Test
+  void filesThatDoNotOpenStayUntilTheGroupGoesOnWithoutThem() throws IOException {
+    createAndStop();
+    Files.writeString(MemberSnapshots.memberFile(folders.data(1)), "damaged");
+    hosted.resume();
+    lookLater(serving);
+    assertTrue(folders.hasMember(1));
+    assertFalse(hosted.isStarting());
+    dismissed = true;
+    lookLater(serving);
+    assertTrue(hosted.isGone());
+  }
+
+  @Test
+  void theFilesOfAnEndedShardGoWithItsRow() throws IOException {
+    hosted.look(forming, true);
+    lookLater(serving.in(Shard.Stage.ENDED, 0));
+    assertTrue(folders.hasMember(1));
+    lookLater(null);
+    assertEquals(Set.of(), folders.recover());
+  }
+
+  @Test
+  void aShardWithoutALeaderDelaysReadinessOnlyBriefly() {
+    createAndStop();
+    hosted.resume();
+    lookLater(serving);
+    assertTrue(hosted.isStarting());
+    lookLater(serving);
+    assertFalse(hosted.isStarting());
+  }
+}

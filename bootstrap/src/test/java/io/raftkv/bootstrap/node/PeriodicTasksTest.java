@@ -1,0 +1,33 @@
+package io.raftkv.bootstrap.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Test;
+
+final class PeriodicTasksTest {
+  @Test
+  void anErrorReachesTheHandlerAndAnExceptionIsOnlyLogged() throws InterruptedException {
+    Error error = new NoClassDefFoundError("x");
+    assertSame(error, thrownToHandler(() -> throwUnchecked(error)));
+    assertEquals(null, thrownToHandler(() -> throwUnchecked(new IllegalStateException("once"))));
+  }
+
+  private static void throwUnchecked(Throwable fault) {
+    switch (fault) {
+      case Error error -> throw error;
+      case RuntimeException exception -> throw exception;
+      default -> throw new AssertionError(fault);
+    }
+  }
+
+  private static Throwable thrownToHandler(Runnable task) throws InterruptedException {
+    AtomicReference<Throwable> seen = new AtomicReference<>();
+    Thread thread = new Thread(() -> PeriodicTasks.run(task), "ticks-test");
+    thread.setUncaughtExceptionHandler((_, fault) -> seen.set(fault));
+    thread.start();
+    thread.join();
+    return seen.get();
+  }
+}

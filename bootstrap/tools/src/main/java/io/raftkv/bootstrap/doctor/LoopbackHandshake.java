@@ -1,0 +1,75 @@
+package io.raftkv.bootstrap.doctor;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A TLS handshake of this process with itself, on loopback. It shows whether a JDK client that
+ * trusts the certificate accepts it for a host.
+ */
+final class LoopbackHandshake {
+  private static final int PATIENCE_MILLIS = (int) Duration.ofSeconds(5).toMillis();
+
+  private LoopbackHandshake() {}
+
+  /** Returns why a client of the host refuses the server's certificate; null if it does not. */
+  static @Nullable String refusal(SSLContext server, X509Certificate own, String host) {
+    try (ServerSocket listening = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      listening.setSoTimeout(PATIENCE_MILLIS);
+      var _ = CompletableFuture.runAsync(() -> serve(listening, server)); // ends with the socket
+      try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), listening.getLocalPort());
+          SSLSocket client =
+              (SSLSocket)
+                  trusting(own)
+                      .getSocketFactory()
+                      .createSocket(plain, host, listening.getLocalPort(), true)) {
+        client.setSoTimeout(PATIENCE_MILLIS);
+        SSLParameters parameters = client.getSSLParameters();
+        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        client.setSSLParameters(parameters);
+        client.startHandshake();
+        return null;
+      }
+    } catch (IOException e) {
+      return e.getMessage();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has TLS", e);
+    }
+  }
+
+  private static void serve(ServerSocket listening, SSLContext context) {
+    try (Socket accepted = listening.accept();
+        SSLSocket server =
+            (SSLSocket) context.getSocketFactory().createSocket(accepted, null, true)) {
+      server.setSoTimeout(PATIENCE_MILLIS);
+      server.startHandshake();
+    } catch (IOException e) {
+      return; // the client reports the reason
+    }
+  }
+
+  private static SSLContext trusting(X509Certificate own)
+      throws GeneralSecurityException, IOException {
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setCertificateEntry("own", own);
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(store);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    return context;
+  }
+}

@@ -1,0 +1,37 @@
+package io.raftkv.bootstrap.doctor;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The nodes that run now: the one with this configuration, the one of {@code raft.join_addr}, and
+ * the members of {@code raft.initial_cluster}.
+ */
+interface RunningNodes {
+  /**
+   * A node that has answered.
+   *
+   * @param place the node's address
+   * @param ahead how far the node's clock is ahead of this machine's, to half a second and the
+   *     network's delay
+   * @param alarms the codes of the node's alarms
+   */
+  record Node(String place, Duration ahead, List<String> alarms) {
+    /** Keeps its own copy of the list. */
+    public Node {
+      alarms = List.copyOf(alarms);
+    }
+
+    /** Creates a node without alarms. */
+    Node(String place, Duration ahead) {
+      this(place, ahead, List.of());
+    }
+  }
+
+  /** Returns the node that answers at this configuration's own address; empty if none does. */
+  Optional<Node> here();
+
+  /** Returns the other nodes that answer, as far as the settings lead to them. */
+  List<Node> others();
+}

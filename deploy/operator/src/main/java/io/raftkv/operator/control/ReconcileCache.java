@@ -1,0 +1,32 @@
+package io.raftkv.operator.control;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The things about one cluster that save work or noise. No decision about nodes depends on them, so
+ * they may be lost at any time. One reconciliation at a time uses an instance.
+ */
+final class ReconcileCache {
+  /** The state for which Services and policies were last written. */
+  String surrounded = "";
+
+  Instant surroundedAt = Instant.EPOCH;
+
+  /** The time since which all steps have failed; null if the last one succeeded. */
+  @Nullable Instant failingSince;
+
+  /** The generation of the spec for which the store has lost its withdrawn users. */
+  long usersCheckedFor = -1;
+
+  /** The last event about a step. */
+  String told = "";
+
+  /** The backup that was asked for, until its answer has been used. */
+  BackupMonitor.@Nullable Attempt backup;
+
+  BackupMonitor.@Nullable Result backupState;
+
+  /** The reason why the last backup for a trigger failed. */
+  @Nullable String backupFailure;
+}

@@ -1,0 +1,127 @@
+package io.raftkv.operator.control;
+
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.raftkv.operator.api.ClusterStatus;
+import io.raftkv.operator.plan.OperatorState;
+import io.raftkv.operator.plan.Problem;
+import io.raftkv.operator.shape.ObjectNames;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ConfigMap with a cluster's ledger. A write fails if somebody else has written since the read.
+ */
+final class StateConfigMap {
+  private static final String LEDGER = "ledger.json";
+  private static final String CLUSTER = "cluster-uid";
+  private static final String CLUSTERS = "all-cluster-uids";
+  private static final Pattern UID = Pattern.compile("\\S{8,}");
+
+  private final ReconcileContext scope;
+  private @Nullable ConfigMap stored;
+
+  StateConfigMap(ReconcileContext scope) {
+    this.scope = scope;
+    stored =
+        scope
+            .kube()
+            .client()
+            .configMaps()
+            .inNamespace(scope.kube().namespace())
+            .withName(scope.names().ledger())
+            .get();
+    scope.requireOwn(stored);
+  }
+
+  /**
+   * Returns the ledger. A ledger that is lost, or left by an earlier cluster of this name, is made
+   * anew from the claims.
+   */
+  OperatorState read(Inventory inventory) {
+    ConfigMap map = stored;
+    boolean own =
+        map != null && scope.cluster().getMetadata().getUid().equals(map.getData().get(CLUSTER));
+    boolean usable =
+        map != null && map.getData().containsKey(LEDGER) && (own || !inventory.claims().isEmpty());
+    OperatorState ledger =
+        map != null && usable
+            ? scope
+                .kube()
+                .client()
+                .getKubernetesSerialization()
+                .unmarshal(map.getData().get(LEDGER), OperatorState.class)
+            : adopt(inventory);
+    if (map == null
+        || !own
+        || !usable
+        || !map.getMetadata().getOwnerReferences().equals(scope.ownersOfData())) {
+      write(ledger);
+    }
+    return ledger;
+  }
+
+  private OperatorState adopt(Inventory inventory) {
+    TreeMap<Integer, Integer> sizes = inventory.sizes();
+    if (inventory.claims().isEmpty() || sizes.isEmpty()) {
+      return OperatorState.EMPTY;
+    }
+    ClusterStatus status = scope.cluster().getStatus();
+    Integer number =
+        sizes.size() == 1 ? sizes.firstKey() : status == null ? null : status.timeline();
+    Integer size = number == null ? null : sizes.get(number);
+    if (number == null || size == null || sizes.lastKey() > number) {
+      throw new Blocked(
+          Problem.Kind.STATE.because(
+              "the ConfigMap "
+                  + scope.names().ledger()
+                  + " is lost, and there are claims of the timelines "
+                  + sizes.keySet()
+                  + "; delete the pods and claims that must not serve, by the label "
+                  + ObjectNames.TIMELINE));
+    }
+    List<OperatorState.Retired> retired =
+        sizes.headMap(number).keySet().stream()
+            .map(old -> new OperatorState.Retired(old, scope.now().toEpochMilli()))
+            .toList();
+    // The spec's restore counts as done: a lost ConfigMap must not replace the data.
+    OperatorState.Timeline serving =
+        new OperatorState.Timeline(
+            number, size, scope.spec().restore().request(), "", OperatorState.Stage.NORMAL);
+    return new OperatorState(serving, null, retired, null, null, scope.spec().backup().trigger());
+  }
+
+  /** Returns the uids of this resource, and of the deleted ones whose data it continues with. */
+  Set<String> clusterUids() {
+    Map<String, String> data = stored == null ? Map.of() : stored.getData();
+    return Stream.of(data.get(CLUSTERS), data.get(CLUSTER), scope.cluster().getMetadata().getUid())
+        .filter(Objects::nonNull)
+        .flatMap(uids -> UID.matcher(uids).results().map(MatchResult::group))
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  void write(OperatorState ledger) {
+    KubernetesClient client = scope.kube().client();
+    ObjectMeta metadata = scope.metadata(scope.names().ledger(), scope.ownersOfData());
+    metadata.setResourceVersion(stored == null ? null : stored.getMetadata().getResourceVersion());
+    ConfigMap map =
+        new ConfigMapBuilder()
+            .withMetadata(metadata)
+            .addToData(CLUSTER, scope.cluster().getMetadata().getUid())
+            .addToData(CLUSTERS, String.join(" ", clusterUids()))
+            .addToData(LEDGER, client.getKubernetesSerialization().asJson(ledger))
+            .build();
+    stored = stored == null ? client.resource(map).create() : client.resource(map).update();
+  }
+}

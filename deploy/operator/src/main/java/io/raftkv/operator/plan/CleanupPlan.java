@@ -1,0 +1,69 @@
+package io.raftkv.operator.plan;
+
+import io.raftkv.operator.api.Durations;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The end of timelines that no longer serve, or never will. */
+final class CleanupPlan {
+  private static final String REASON = "Retiring";
+
+  private CleanupPlan() {}
+
+  /** Returns the next step for the retired timelines; null if they need none. */
+  static @Nullable Step step(PlannerInput situation) {
+    OperatorState ledger = situation.ledger();
+    Duration keep = Durations.parse(situation.spec().restore().keepOldClaims());
+    for (OperatorState.Retired retired : ledger.retired()) {
+      NodeSet nodes = situation.nodes(retired.number());
+      boolean expired = situation.now().toEpochMilli() - retired.sinceMillis() >= keep.toMillis();
+      String what = "the replaced timeline " + retired.number();
+      Step step = expired ? clear(nodes, what) : stop(nodes, what);
+      if (step != null) {
+        return step;
+      }
+      if (expired) {
+        List<OperatorState.Retired> rest =
+            ledger.retired().stream().filter(other -> !other.equals(retired)).toList();
+        return Step.saving(ledger.withRetired(rest), REASON, "nothing is left of " + what);
+      }
+    }
+    return null;
+  }
+
+  /** Returns the next step that removes pods and claims; null if none are left. */
+  static @Nullable Step clear(NodeSet nodes, String what) {
+    Step stop = stop(nodes, what);
+    if (stop != null) {
+      return stop;
+    }
+    List<Node> claims = nodes.where(node -> node.claim() != Node.Claim.MISSING);
+    List<Node> kept = claims.stream().filter(node -> node.claim() != Node.Claim.DELETING).toList();
+    if (!kept.isEmpty()) {
+      return new Step(
+          new Step.DeleteClaims(Step.names(kept)), REASON, "deleting the claims of " + what);
+    }
+    return claims.isEmpty()
+        ? null
+        : Step.waiting(REASON, "waiting until the claims of " + what + " are gone");
+  }
+
+  private static @Nullable Step stop(NodeSet nodes, String what) {
+    List<Node> active =
+        nodes.where(node -> node.isIn(Node.Phase.ACTIVE) || node.isIn(Node.Phase.ENDED));
+    if (!active.isEmpty()) {
+      return Step.stopping(active, REASON, "stopping the nodes of " + what);
+    }
+    List<Node> stuck = nodes.where(node -> node.isIn(Node.Phase.STUCK));
+    if (!stuck.isEmpty()) {
+      return new Step(
+          new Step.DeletePods(Step.names(stuck), true),
+          REASON,
+          "giving up the silent pods of " + what);
+    }
+    return nodes.first(node -> node.pod() != null) == null
+        ? null
+        : Step.waiting(REASON, "waiting until the nodes of " + what + " have stopped");
+  }
+}

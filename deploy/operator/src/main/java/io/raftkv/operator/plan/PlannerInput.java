@@ -1,0 +1,43 @@
+package io.raftkv.operator.plan;
+
+import io.raftkv.operator.api.ClusterSpec;
+import java.time.Instant;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that the planner knows.
+ *
+ * @param spec the user's spec, or {@linkplain TlsSwitch a stage} on the way to it
+ * @param shape the shape of the pods that the spec asks for
+ * @param obstacle why no pod can be made from the spec; null if nothing prevents it
+ * @param timelines the nodes of each timeline, by its number
+ * @param check the pod that verifies a backup; null if there is none
+ */
+public record PlannerInput(
+    ClusterSpec spec,
+    PodFingerprint shape,
+    @Nullable Problem obstacle,
+    OperatorState ledger,
+    Map<Integer, NodeSet> timelines,
+    @Nullable Check check,
+    Instant now) {
+  /**
+   * The pod that finds and verifies the backup of a restore.
+   *
+   * @param current whether the pod was made for the present spec, and can still succeed
+   * @param backup the verified backup; null until the pod has succeeded
+   */
+  public record Check(
+      boolean current, boolean stopping, @Nullable String backup, @Nullable Problem problem) {}
+
+  /** Returns the nodes of a timeline. */
+  public NodeSet nodes(int timeline) {
+    return timelines.getOrDefault(timeline, NodeSet.EMPTY);
+  }
+
+  /** Returns whether the spec asks for other data than those that are served. */
+  boolean wantsNewTimeline() {
+    return ledger.lacksDataOf(spec);
+  }
+}

@@ -1,0 +1,25 @@
+package io.raftkv.operator.plan;
+
+import io.raftkv.operator.api.ClusterSpec;
+
+/**
+ * The fingerprint of everything that only a new pod can change.
+ *
+ * @param revision a hash of the pod's template
+ * @param mode the settings that decide who can call the node: TLS and access control
+ */
+public record PodFingerprint(String revision, String mode) {
+  /** The end of the mode of a node that has users. */
+  public static final String AUTH = "+auth";
+
+  /** Returns the mode of the nodes of a spec. */
+  public static String mode(ClusterSpec spec) {
+    String auth = spec.auth().allowAnonymous() ? "+anonymous" + AUTH : AUTH;
+    return Transport.of(spec).word + (spec.auth().enabled() ? auth : "");
+  }
+
+  /** Returns the shape of the same pod with the setting that resets the admin's password. */
+  public PodFingerprint resettingAdmin() {
+    return new PodFingerprint(revision + "-reset", mode);
+  }
+}

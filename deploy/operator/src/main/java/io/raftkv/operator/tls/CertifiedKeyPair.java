@@ -1,0 +1,167 @@
+package io.raftkv.operator.tls;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.HexFormat;
+import java.util.List;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
+import org.jspecify.annotations.Nullable;
+
+/** A certificate with its private key, on the curve P-256. */
+record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
+  /**
+   * The time for which a certificate is valid before it was made, for machines whose clocks are
+   * behind.
+   */
+  private static final Duration BACKDATING = Duration.ofMinutes(5);
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+
+  /** Returns the pair in two texts; null if one is missing or malformed. */
+  static @Nullable CertifiedKeyPair read(@Nullable String certificate, @Nullable String key) {
+    List<X509Certificate> chain = Pem.certificates(certificate);
+    PrivateKey secret = Pem.key(key);
+    return chain.isEmpty() || secret == null
+        ? null
+        : new CertifiedKeyPair(chain.getFirst(), secret);
+  }
+
+  /** Returns a new authority. Its name is unique, since clients look up an issuer by its name. */
+  static CertifiedKeyPair authority(Instant now, Instant end) {
+    try {
+      KeyPair pair = pair();
+      X500Name name = name("RaftKV authority " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
+      X509v3CertificateBuilder builder =
+          builder(name, name, pair, now, end)
+              .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+              .addExtension(
+                  Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+      return new CertifiedKeyPair(sign(builder, pair.getPrivate()), pair.getPrivate());
+    } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
+      throw new IllegalStateException("this Java cannot create certificates", e);
+    }
+  }
+
+  /** Returns a new certificate from this authority, with which a node both serves and calls. */
+  CertifiedKeyPair issue(List<String> hosts, Instant now, Instant end) {
+    try {
+      KeyPair pair = pair();
+      X500Name issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+      X509v3CertificateBuilder builder =
+          builder(issuer, name("RaftKV node"), pair, now, end)
+              .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+              .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+              .addExtension(
+                  Extension.extendedKeyUsage,
+                  false,
+                  new ExtendedKeyUsage(
+                      new KeyPurposeId[] {
+                        KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
+                      }))
+              .addExtension(
+                  Extension.authorityKeyIdentifier,
+                  false,
+                  new JcaX509ExtensionUtils()
+                      .createAuthorityKeyIdentifier(certificate.getPublicKey()))
+              .addExtension(Extension.subjectAlternativeName, false, alternatives(hosts));
+      return new CertifiedKeyPair(sign(builder, key), pair.getPrivate());
+    } catch (GeneralSecurityException | IOException | OperatorCreationException e) {
+      throw new IllegalStateException("this Java cannot create certificates", e);
+    }
+  }
+
+  /** Returns whether the certificate names exactly these hosts. */
+  boolean names(List<String> hosts) {
+    try {
+      byte[] extension = certificate.getExtensionValue(Extension.subjectAlternativeName.getId());
+      return extension != null
+          && alternatives(hosts).equals(JcaX509ExtensionUtils.parseExtensionValue(extension));
+    } catch (IOException malformed) {
+      return false;
+    }
+  }
+
+  Instant made() {
+    return certificate.getNotBefore().toInstant().plus(BACKDATING);
+  }
+
+  Instant end() {
+    return certificate.getNotAfter().toInstant();
+  }
+
+  private static GeneralNames alternatives(List<String> hosts) {
+    return new GeneralNames(
+        hosts.stream()
+            .map(
+                host ->
+                    new GeneralName(
+                        IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName,
+                        host))
+            .toArray(GeneralName[]::new));
+  }
+
+  private static X500Name name(String common) {
+    return new X500NameBuilder().addRDN(BCStyle.CN, common).build();
+  }
+
+  private static KeyPair pair() throws GeneralSecurityException {
+    KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+    generator.initialize(new ECGenParameterSpec("secp256r1"));
+    return generator.generateKeyPair();
+  }
+
+  private static X509v3CertificateBuilder builder(
+      X500Name issuer, X500Name subject, KeyPair pair, Instant now, Instant end)
+      throws GeneralSecurityException, IOException {
+    return new JcaX509v3CertificateBuilder(
+            issuer,
+            new BigInteger(120, RANDOM).setBit(120),
+            Date.from(now.minus(BACKDATING)),
+            Date.from(end),
+            subject,
+            pair.getPublic())
+        .addExtension(
+            Extension.subjectKeyIdentifier,
+            false,
+            new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
+  }
+
+  private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key)
+      throws CertificateException, OperatorCreationException {
+    return new JcaX509CertificateConverter()
+        .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));
+  }
+
+  /** Leaves out the key, which must not appear in logs. */
+  @Override
+  public String toString() {
+    return "Issued[" + certificate.getSubjectX500Principal() + "]";
+  }
+}

@@ -1,0 +1,30 @@
+package io.raftkv.domain.access;
+
+import java.nio.charset.StandardCharsets;
+
+/** An entry of the {@link AuthState}, as snapshots store it. */
+public sealed interface AuthEntry
+    permits AuthRevision, NamedRole, User, ApiKey, RevokedToken, AuthEnabled {
+  /** Returns the approximate size in the log, in bytes. */
+  default int approximateBytes() {
+    return switch (this) {
+      case AuthRevision _, RevokedToken _ -> 48;
+      case AuthEnabled(String secret) -> 8 + secret.length();
+      case ApiKey key -> 100 + bytes(key.name()) + key.scope().bytes();
+      case User user ->
+          56
+              + bytes(user.name())
+              + bytes(user.passwordHash())
+              + user.scope().bytes()
+              + user.roles().stream().mapToInt(AuthEntry::bytes).sum();
+      case NamedRole role ->
+          8
+              + bytes(role.name())
+              + role.permissions().stream().mapToInt(one -> 12 + one.range().boundBytes()).sum();
+    };
+  }
+
+  private static int bytes(String text) {
+    return 1 + text.getBytes(StandardCharsets.UTF_8).length;
+  }
+}

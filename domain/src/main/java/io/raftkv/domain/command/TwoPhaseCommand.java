@@ -1,0 +1,99 @@
+package io.raftkv.domain.command;
+
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Mutation;
+import io.raftkv.domain.shard.TxnIntent;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A step of a transaction over several shards, which is committed in two phases.
+ *
+ * <p>The transaction takes a {@link TxnIntent} in each group, in its home first. A {@link Commit}
+ * in the home's log is the decision. It succeeds only while the home has the claim, so anybody can
+ * abort the transaction by settling that claim without edits.
+ */
+public sealed interface TwoPhaseCommand {
+  /**
+   * Claims keys. The outcome is {@code WrongShard} if some are not here, or not free. This step
+   * must never be sent twice: it would revive a transaction that was aborted.
+   */
+  record Prepare(UUID id, long home, KeyRanges keys) implements TwoPhaseCommand {}
+
+  /**
+   * Commits the transaction at its home. It is refused if the transaction was aborted.
+   *
+   * @param own the edits of the home, which are made now
+   * @param owed the edits of all other groups that have a claim
+   * @param answer what to remember for retries; null if the request has no id
+   */
+  record Commit(
+      UUID id,
+      List<Mutation> own,
+      List<TxnIntent.ShardWrites> owed,
+      @Nullable RecordedOutcome answer)
+      implements TwoPhaseCommand {
+    /** Copies the lists. */
+    public Commit {
+      own = List.copyOf(own);
+      owed = List.copyOf(owed);
+    }
+  }
+
+  /**
+   * The outcome of a client's request.
+   *
+   * @param client the name under which the client's requests are remembered
+   */
+  record RecordedOutcome(String client, long sequence, Outcome outcome) {}
+
+  /**
+   * Makes the edits and frees the keys. If the claim is gone, nothing happens, and the outcome has
+   * the number 0 in place of a revision. The step is refused at the home of a committed
+   * transaction.
+   */
+  record Resolve(UUID id, List<Mutation> edits) implements TwoPhaseCommand {
+    /** Copies the list. */
+    public Resolve {
+      edits = List.copyOf(edits);
+    }
+  }
+
+  /** Drops the record of a committed transaction, once all other groups have settled it. */
+  record Forget(UUID id) implements TwoPhaseCommand {}
+
+  /**
+   * Grants no claims for this time; 0 ends a pause. The outcome has the number of all claims so
+   * far, and tells whether some are still open.
+   */
+  record PausePrepares(long millis) implements TwoPhaseCommand {}
+
+  /**
+   * Remembers the outcome of a deletion that other groups have completed, so that this group
+   * refuses its late {@linkplain Fence#partOf parts}. The step needs no claim. The outcome is
+   * {@code WrongShard} if some of the keys are not here.
+   */
+  record RecordOutcome(KeyRanges keys, RecordedOutcome answer) implements TwoPhaseCommand {}
+
+  /** Returns the approximate size in memory and in the log, in bytes. */
+  default int approximateBytes() {
+    return 64
+        + switch (this) {
+          case Prepare take -> bytes(take.keys());
+          case RecordOutcome remember -> 128 + bytes(remember.keys());
+          case Commit commit ->
+              128
+                  + Mutation.approximateBytes(commit.own())
+                  + commit.owed().stream()
+                      .mapToInt(share -> Mutation.approximateBytes(share.edits()))
+                      .sum();
+          case Resolve settle -> Mutation.approximateBytes(settle.edits());
+          case Forget _, PausePrepares _ -> 0;
+        };
+  }
+
+  private static int bytes(KeyRanges keys) {
+    return keys.parts().stream().mapToInt(part -> 16 + part.boundBytes()).sum();
+  }
+}

@@ -1,0 +1,52 @@
+package io.raftkv.domain.shard;
+
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A write of a transaction over several shards. All its conditions were judged before. */
+public sealed interface Mutation {
+  /** Returns the keys that the edit can change. */
+  KeyRange range();
+
+  /**
+   * Writes a key.
+   *
+   * @param value null keeps the value
+   * @param deadlineMillis the time at which the key expires, or 0
+   * @param lease the lease to which the key is attached, or 0
+   */
+  record Put(Key key, @Nullable Value value, long deadlineMillis, long lease) implements Mutation {
+    /** Rejects an impossible lease. */
+    public Put {
+      if (lease < 0) {
+        throw new IllegalArgumentException("the id of a lease is positive");
+      }
+    }
+
+    @Override
+    public KeyRange range() {
+      return KeyRange.of(key);
+    }
+  }
+
+  /** Deletes the keys of a range. */
+  record Delete(KeyRange range) implements Mutation {}
+
+  /** Returns the approximate size of the edits in memory and in the log, in bytes. */
+  static int approximateBytes(List<Mutation> edits) {
+    int sum = 16;
+    for (Mutation edit : edits) {
+      sum +=
+          32
+              + switch (edit) {
+                case Put(Key key, Value value, long _, long _) ->
+                    key.size() + (value == null ? 0 : value.size());
+                case Delete(KeyRange range) -> range.boundBytes();
+              };
+    }
+    return sum;
+  }
+}

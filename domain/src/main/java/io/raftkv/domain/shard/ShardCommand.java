@@ -1,0 +1,235 @@
+package io.raftkv.domain.shard;
+
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A step by which shards come, go and get their keys. Every step can be repeated: a second time it
+ * changes nothing, or does the rest.
+ *
+ * <p>Keys move in this order. The target takes a copy, part by part, while the source still serves
+ * them. Then the source releases them, the target takes what has changed meanwhile, and holds them.
+ * In the end the source discards its copy.
+ *
+ * <p>The node that moves keys may fail at any time, and another one begins anew. So the steps name
+ * their attempt, and a group refuses those of an attempt before the latest that it knows.
+ */
+public sealed interface ShardCommand {
+  /** A step that changes the table in the first group. */
+  sealed interface MapCommand extends ShardCommand {}
+
+  /**
+   * Adds a shard. It is refused unless {@link ShardMap#sourceOf} finds a group that can give the
+   * keys away.
+   *
+   * @param replicas as in {@link Shard#replicas}
+   * @param automatic as in {@link Shard#automatic}
+   */
+  record Add(KeyRange range, Map<String, String> replicas, boolean automatic)
+      implements MapCommand {
+    /** Copies the map. */
+    public Add {
+      replicas = Map.copyOf(replicas);
+    }
+
+    /** Creates the step for an operator. */
+    public Add(KeyRange range, Map<String, String> replicas) {
+      this(range, replicas, false);
+    }
+  }
+
+  /** Begins another attempt to move the keys of a shard, or continues in another stage. */
+  record SetStage(long id, Shard.Stage stage, boolean nextAttempt) implements MapCommand {}
+
+  /**
+   * Gives a shard to other nodes. It is refused until the first ones have created the group.
+   *
+   * @param replicas as in {@link Shard#replicas}
+   */
+  record SetReplicas(long id, Map<String, String> replicas) implements MapCommand {
+    /** Copies the map. */
+    public SetReplicas {
+      replicas = Map.copyOf(replicas);
+    }
+  }
+
+  /**
+   * Begins to give all keys of a shard away. It is refused unless {@link ShardMap#canMerge}.
+   *
+   * @param into a neighbour of the shard, or 0 for the first group
+   */
+  record Merge(long id, long into) implements MapCommand {}
+
+  /**
+   * Keeps keys in one group from now on, or changes their quota. It is refused if they are in
+   * several already.
+   */
+  record KeepTogether(ShardEntry.NoSplitRange keys) implements MapCommand {}
+
+  /** Ends a {@link KeepTogether} of exactly this range. It is refused if there was none. */
+  record AllowSplit(KeyRange range) implements MapCommand {}
+
+  /** Removes a shard that has ended, or one whose keys have not begun to move to it. */
+  record Remove(long id) implements MapCommand {}
+
+  /**
+   * Gives the present attempt of a move a higher number, which is the outcome. It is refused if
+   * another attempt has begun since.
+   */
+  record Renumber(long id, long attempt) implements MapCommand {}
+
+  /**
+   * Ends a move whose source still serves the keys, and refuses to release them in this attempt. A
+   * new shard is removed, and a merging one serves again. It is refused if another attempt has
+   * begun since.
+   */
+  record Cancel(long id, long attempt) implements MapCommand {}
+
+  /**
+   * The group no longer serves the keys of the range. While some of them are claimed, the step only
+   * pauses further claims, and must be repeated.
+   */
+  record Release(long attempt, RangeTransfer move, KeyRange range) implements ShardCommand {}
+
+  /**
+   * Takes keys that the group does not serve yet.
+   *
+   * @param leases the leases of these keys; those that the group has already are left as they are
+   * @param revision a revision of the source that is not before any of the keys
+   */
+  record Ingest(
+      long attempt,
+      List<TransferredKey.LeaseCopy> leases,
+      List<TransferredKey> arrivals,
+      long revision)
+      implements ShardCommand {
+    /** Copies the lists. */
+    public Ingest {
+      leases = List.copyOf(leases);
+      arrivals = List.copyOf(arrivals);
+    }
+  }
+
+  /**
+   * Appends to the value of an adopted key that is too large for one entry of the log.
+   *
+   * @param offset the size of the value before this part
+   */
+  record Append(long attempt, Key key, int offset, Value part) implements ShardCommand {}
+
+  /**
+   * The group serves the keys of the range from now on.
+   *
+   * @param revision a revision of the source that is not before any of the keys. That of the group
+   *     is not lower afterwards
+   */
+  record Acquire(long attempt, RangeTransfer move, KeyRange range, long revision)
+      implements ShardCommand {}
+
+  /**
+   * Deletes keys that the group does not serve, without telling anybody.
+   *
+   * @param keysAtMost the greatest number of keys to delete at once, at least 1
+   */
+  record Discard(long attempt, KeyRange range, int keysAtMost) implements ShardCommand {}
+
+  /**
+   * Grants a copy of a lease, if the group has none. A copy of an earlier lease with the same id
+   * ends first.
+   */
+  record CopyLease(TransferredKey.LeaseCopy lease) implements ShardCommand {}
+
+  /** Notes in the first group that a shard gets copies of these leases. */
+  record RegisterLeases(long shard, List<Long> leases) implements ShardCommand {
+    /** Copies the list. */
+    public RegisterLeases {
+      leases = List.copyOf(leases);
+    }
+  }
+
+  /** Ends copies of leases that have ended in the first group, and removes their keys. */
+  record EndCopies(List<TransferredKey.LeaseCopy> leases) implements ShardCommand {
+    /** Copies the list. */
+    public EndCopies {
+      leases = List.copyOf(leases);
+    }
+  }
+
+  /**
+   * Makes the group keep a key that it does not serve when the lease of the key ends. The key
+   * counts as expired, and the group that serves it next removes it with {@link Acquire}. So
+   * watches hear of the removal. Before this step, a group drops such a key without an event.
+   */
+  record KeepExpired() implements ShardCommand {}
+
+  /**
+   * Makes the group refuse every write that has an id and no fence. Such a write may have been held
+   * up since before the move that follows.
+   */
+  record RequireFences() implements ShardCommand {}
+
+  /** Replaces the users, API keys and roles by those of the first group. */
+  record InstallAuthState(List<AuthEntry> entries) implements ShardCommand {
+    /** Copies the list. */
+    public InstallAuthState {
+      entries = List.copyOf(entries);
+    }
+  }
+
+  /**
+   * Changes some entries of a directory that is too large for {@link InstallAuthState}.
+   *
+   * @param base the hash of the directory from which the step was computed. Any other directory
+   *     refuses the step
+   * @param removed the entries that go, and those that an added one replaces
+   */
+  record AmendAuthState(long base, List<AuthEntry> removed, List<AuthEntry> added)
+      implements ShardCommand {
+    /** Copies the lists. */
+    public AmendAuthState {
+      removed = List.copyOf(removed);
+      added = List.copyOf(added);
+    }
+  }
+
+  /** Returns whether the step does harm if it arrives after later steps of its attempt. */
+  default boolean canUndoLaterSteps() {
+    return this instanceof Ingest || this instanceof Append || this instanceof Discard;
+  }
+
+  /** Returns the approximate size in memory and in the log, in bytes. */
+  default int approximateBytes() {
+    return switch (this) {
+      case KeepTogether keep -> 64 + keep.keys().range().boundBytes();
+      case AllowSplit let -> 64 + let.range().boundBytes();
+      case Add(KeyRange range, var replicas, _) -> 64 + range.boundBytes() + 128 * replicas.size();
+      case SetReplicas place -> 64 + 128 * place.replicas().size();
+      case Release release -> 64 + release.range().boundBytes();
+      case Acquire hold -> 64 + hold.range().boundBytes();
+      case Discard discard -> 64 + discard.range().boundBytes();
+      case Ingest adopt -> {
+        int sum = 64 + 16 * adopt.leases().size();
+        for (TransferredKey arrival : adopt.arrivals()) {
+          sum += arrival.approximateBytes();
+        }
+        yield sum;
+      }
+      case KeepExpired _, RequireFences _ -> 64;
+      case Append append -> 64 + append.key().size() + append.part().size();
+      case InstallAuthState directory -> 64 + bytes(directory.entries());
+      case AmendAuthState amend -> 64 + bytes(amend.removed()) + bytes(amend.added());
+      case RegisterLeases lend -> 64 + 8 * lend.leases().size();
+      case EndCopies end -> 64 + 16 * end.leases().size();
+      case SetStage _, Merge _, Remove _, CopyLease _, Renumber _, Cancel _ -> 64;
+    };
+  }
+
+  private static int bytes(List<AuthEntry> entries) {
+    long sum = entries.stream().mapToLong(AuthEntry::approximateBytes).sum();
+    return (int) Math.min(sum, Integer.MAX_VALUE / 4);
+  }
+}

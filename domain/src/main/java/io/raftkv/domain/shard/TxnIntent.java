@@ -1,0 +1,44 @@
+package io.raftkv.domain.shard;
+
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The hold of a transaction over several shards on its keys in one group. Nothing else changes
+ * these keys until the claim is settled.
+ *
+ * @param id the attempt of the transaction; the same in all groups
+ * @param home the group whose log decides whether the transaction is committed
+ * @param owed empty at first. At home, after the commit, what the other groups still have to write;
+ *     the keys of the home are free again by then
+ */
+public record TxnIntent(UUID id, long home, KeyRanges keys, List<ShardWrites> owed)
+    implements ShardEntry {
+  /** Copies the list. */
+  public TxnIntent {
+    owed = List.copyOf(owed);
+  }
+
+  /** The writes of a transaction in one group, in their order. There may be none. */
+  public record ShardWrites(long group, List<Mutation> edits) {
+    /** Copies the list. */
+    public ShardWrites {
+      edits = List.copyOf(edits);
+    }
+  }
+
+  /** Returns whether this is the record of a transaction that is committed. */
+  public boolean isCommitted() {
+    return !owed.isEmpty();
+  }
+
+  /** Returns whether the claim keeps others from some key of the range. */
+  public boolean blocks(KeyRange range) {
+    Key sole = range.soleKey();
+    return !isCommitted()
+        && (sole == null ? !keys.intersect(range).isEmpty() : keys.contains(sole));
+  }
+}

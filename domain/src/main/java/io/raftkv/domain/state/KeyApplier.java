@@ -1,0 +1,393 @@
+package io.raftkv.domain.state;
+
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Comparison;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies the commands that change keys, and keeps counts, indexes, hash and history up to date.
+ * Apply thread only, except for the objects that it returns.
+ */
+final class KeyApplier {
+  private final KeySpace keySpace;
+  private final LiveKeyIndexes living;
+  private final TransferApplier transfer;
+  private final StateHash hash;
+  private final ChangeListener listener;
+  private final ShardOwnership territory;
+  private final ChangeHistory history;
+  private final KeyCounter counter;
+  private final Map<Key, KeyChange> changed = new LinkedHashMap<>(); // by the current command
+  private long revision;
+  private long compacted = Command.Compact.NEVER;
+
+  /** Creates a writer for an empty key space. */
+  KeyApplier(
+      Supplier<Retention> retention,
+      StateHash hash,
+      ShardOwnership territory,
+      ChangeListener listener) {
+    this.territory = territory;
+    this.keySpace = new KeySpace(retention);
+    this.living = new LiveKeyIndexes(hash, new DeadlineIndex(), new LeaseTable(), 0, 0);
+    this.hash = hash;
+    this.listener = listener;
+    this.history = new ChangeHistory(retention, 0);
+    this.transfer = new TransferApplier(keySpace, history, living, territory, listener);
+    this.counter = new KeyCounter(keySpace, history);
+  }
+
+  /** Creates a writer for a loaded state with this view. */
+  KeyApplier(
+      Supplier<Retention> retention, StateLoader loaded, ChangeListener listener, AppliedState at) {
+    this.territory = loaded.territory;
+    this.keySpace = loaded.keySpace;
+    this.living =
+        new LiveKeyIndexes(loaded.hash, loaded.deadlines, loaded.leases, at.keys(), loaded.bytes());
+    this.hash = loaded.hash;
+    this.listener = listener;
+    this.history = new ChangeHistory(retention, at.revision());
+    this.transfer = new TransferApplier(keySpace, history, living, territory, listener);
+    this.counter = new KeyCounter(keySpace, history);
+    keySpace.publishCounts(at.revision());
+    this.revision = at.revision();
+    this.compacted = loaded.compacted();
+  }
+
+  KeySpace keySpace() {
+    return keySpace;
+  }
+
+  DeadlineIndex deadlines() {
+    return living.deadlines();
+  }
+
+  LeaseTable leases() {
+    return living.leases();
+  }
+
+  ChangeHistory history() {
+    return history;
+  }
+
+  ShardOwnership territory() {
+    return territory;
+  }
+
+  KeyCounter counter() {
+    return counter;
+  }
+
+  /** Ends a command by adding its changes to the history. */
+  void endCommand(LogEntry entry, long atMillis) {
+    if (!changed.isEmpty()) {
+      history.add(
+          new Changes(
+              revision, entry.index(), entry.term(), atMillis, List.copyOf(changed.values())));
+      changed.clear();
+    }
+  }
+
+  /** Skips all revisions up to this one. Earlier revisions cannot be read afterwards. */
+  void skipTo(long later) {
+    revision = later;
+    history.beginAt(revision);
+    keySpace.beginHistoryAt(revision);
+  }
+
+  /** Returns the revision of the latest compaction by a command, or {@code NEVER}. */
+  long compacted() {
+    return compacted;
+  }
+
+  Outcome compact(Command.Compact compact) {
+    if (compact.revision() > revision) {
+      return new Outcome.RevisionNotReached(revision);
+    }
+    if (compact.revision() <= compacted) {
+      return new Outcome.AlreadyCompacted(compacted);
+    }
+    hash.replaceFloor(compacted, compact.revision());
+    compacted = compact.revision();
+    keySpace.compactTo(compacted);
+    history.dropUpTo(compacted - 1);
+    return new Outcome.Compacted(compacted);
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  /** Begins a revision for changes that the caller makes next. */
+  void beginRevision() {
+    revision++;
+  }
+
+  /** Writes a key at the current revision, and returns the key's new version. */
+  long write(Command.Put put) {
+    return write(put, keySpace.newest(put.key()));
+  }
+
+  /** Deletes a key that exists, at the current revision. */
+  void delete(KeyEntry existing) {
+    remove(KeyChange.Kind.DELETE, existing.key(), existing.versioned());
+  }
+
+  /** Returns the number of keys that exist. */
+  long count() {
+    return living.count();
+  }
+
+  /** Returns the {@link MemoryEstimate} of the existing keys. */
+  long bytes() {
+    return living.bytes();
+  }
+
+  Outcome put(Command.Put put) {
+    VersionedValue newest = keySpace.newest(put.key());
+    VersionedValue current = live(newest);
+    if (!Conditions.hold(put.precondition(), current)) {
+      return preconditionFailed(0, current);
+    }
+    if (namesUnknownLease(put)) {
+      return new Outcome.LeaseNotFound();
+    }
+    revision++;
+    return new Outcome.Written(revision, write(put, newest));
+  }
+
+  Outcome delete(Command.Delete delete) {
+    VersionedValue current = live(keySpace.newest(delete.key()));
+    if (!Conditions.hold(delete.precondition(), current)) {
+      return preconditionFailed(0, current);
+    }
+    if (current != null) {
+      revision++;
+      remove(KeyChange.Kind.DELETE, delete.key(), current);
+    }
+    return new Outcome.Deleted(revision, current != null);
+  }
+
+  /** Applies a batch. All preconditions see the state before the batch, and are checked first. */
+  Outcome batch(Command.Batch batch) {
+    boolean writes = false;
+    int position = 0;
+    for (Command.Change change : batch.changes()) {
+      VersionedValue current = live(keySpace.newest(change.key()));
+      if (!Conditions.hold(change.precondition(), current)) {
+        return preconditionFailed(position, current);
+      }
+      writes |= writes(change);
+      position++;
+    }
+    if (batch.changes().stream().anyMatch(this::namesUnknownLease)) {
+      return new Outcome.LeaseNotFound();
+    }
+    if (writes) {
+      revision++;
+    }
+    List<Outcome.Effect> effects = applyAll(batch.changes());
+    return new Outcome.BatchApplied(
+        revision, effects.stream().map(Outcome.Effect::version).toList());
+  }
+
+  Outcome txn(Command.Txn txn) {
+    boolean succeeded = txn.comparisons().stream().allMatch(this::holds);
+    List<Command.Change> changes = succeeded ? txn.then() : txn.otherwise();
+    if (changes.stream().anyMatch(this::namesUnknownLease)) {
+      return new Outcome.LeaseNotFound();
+    }
+    if (changes.stream().anyMatch(this::writes)) {
+      revision++;
+    }
+    return new Outcome.TxnApplied(revision, succeeded, applyAll(changes));
+  }
+
+  /** Returns whether the change would attach its key to a lease that does not exist. */
+  private boolean namesUnknownLease(Command.Change change) {
+    return change instanceof Command.Put put && lacksLease(put.lease());
+  }
+
+  /** Returns whether this is the id of a lease that does not exist. */
+  boolean lacksLease(long lease) {
+    return lease != Command.NO_LEASE && leases().get(lease) == null;
+  }
+
+  /** Returns whether the change by itself would create a new version. */
+  private boolean writes(Command.Change change) {
+    return change instanceof Command.Put || live(keySpace.newest(change.key())) != null;
+  }
+
+  /** Applies the changes at the current revision, which the caller has already raised. */
+  private List<Outcome.Effect> applyAll(List<Command.Change> changes) {
+    List<Outcome.Effect> effects = new ArrayList<>(changes.size());
+    for (Command.Change change : changes) {
+      VersionedValue newest = keySpace.newest(change.key());
+      VersionedValue current = live(newest);
+      long version = 0;
+      switch (change) {
+        case Command.Put put -> version = write(put, newest);
+        case Command.Delete delete -> {
+          if (current != null) {
+            remove(KeyChange.Kind.DELETE, delete.key(), current);
+          }
+        }
+      }
+      effects.add(new Outcome.Effect(version, current != null));
+    }
+    return effects;
+  }
+
+  Outcome setDeadline(Command.SetDeadline set) {
+    VersionedValue current = live(keySpace.newest(set.key()));
+    if (current == null) {
+      return new Outcome.KeyNotFound();
+    }
+    revision++;
+    VersionedValue next =
+        VersionedValue.of(
+            current.value(),
+            current.version(),
+            current.createRevision(),
+            revision,
+            set.deadlineMillis(),
+            current.lease(),
+            predecessor(current));
+    replace(current, new KeyChange(KeyChange.Kind.TTL, set.key(), next, false));
+    return new Outcome.DeadlineSet(revision);
+  }
+
+  Outcome expire(Command.Expire expire) {
+    int expired = 0;
+    for (Command.ExpiredKey lapsed : expire.lapsed()) {
+      VersionedValue current = live(keySpace.newest(lapsed.key()));
+      if (current != null
+          && current.modRevision() == lapsed.revision()
+          && territory.holds(lapsed.key())
+          && !territory.claims().block(KeyRange.of(lapsed.key()))) {
+        if (expired == 0) {
+          revision++;
+        }
+        expired++;
+        remove(KeyChange.Kind.EXPIRE, lapsed.key(), current);
+      }
+    }
+    return new Outcome.Expired(revision, expired);
+  }
+
+  /** Removes the keys of the leases, all at one revision, and returns their number. */
+  int removeKeysOf(Collection<Lease> ended, KeyChange.Kind kind) {
+    int removed = 0;
+    for (Lease lease : ended) {
+      for (Key key : leases().keys(lease.id())) {
+        if (!territory.holds(key)) { // another group serves it, or soon will
+          transfer.endLease(key, revision);
+          continue;
+        }
+        if (removed == 0) {
+          revision++;
+        }
+        removed++;
+        remove(kind, key, Objects.requireNonNull(keySpace.newest(key)));
+      }
+    }
+    return removed;
+  }
+
+  /** Returns the part that takes and drops keys of other groups. */
+  TransferApplier transfer() {
+    return transfer;
+  }
+
+  /**
+   * Raises the revision to this one, if it is lower. Earlier ones cannot be read afterwards, but
+   * watches go on.
+   */
+  void reach(long least) {
+    if (least > revision) {
+      revision = least;
+      history.leapTo(least);
+      keySpace.beginHistoryAt(least);
+    }
+  }
+
+  /** Leaves out one revision, at which nothing changes. */
+  void leaveOut() {
+    revision++;
+    history.leapTo(revision);
+  }
+
+  private long write(Command.Put put, @Nullable VersionedValue newest) {
+    VersionedValue current = live(newest);
+    long version = current == null ? 1 : current.version() + 1;
+    long created = current == null ? revision : current.createRevision();
+    VersionedValue next =
+        VersionedValue.of(
+            put.value(),
+            version,
+            created,
+            revision,
+            put.deadlineMillis(),
+            put.lease(),
+            predecessor(newest));
+    boolean conditional = !(put.precondition() instanceof Precondition.None);
+    replace(current, new KeyChange(KeyChange.Kind.PUT, put.key(), next, conditional));
+    return version;
+  }
+
+  private void replace(@Nullable VersionedValue current, KeyChange change) {
+    Key key = change.key();
+    VersionedValue next = change.now();
+    if (current != null) {
+      living.remove(key, current);
+    }
+    living.add(key, next);
+    keySpace.add(key, next);
+    changed.put(key, change);
+    listener.changed(key, next);
+  }
+
+  private void remove(KeyChange.Kind kind, Key key, VersionedValue current) {
+    living.remove(key, current);
+    VersionedValue tombstone = VersionedValue.tombstone(revision, predecessor(current));
+    keySpace.add(key, tombstone);
+    changed.put(key, new KeyChange(kind, key, tombstone, false));
+    listener.changed(key, tombstone);
+  }
+
+  /**
+   * Returns the version that the next one links to: no version of the current revision, because
+   * readers never see those.
+   */
+  private @Nullable VersionedValue predecessor(@Nullable VersionedValue newest) {
+    return newest != null && newest.modRevision() == revision ? newest.previous() : newest;
+  }
+
+  /** Returns the version, or null if it is a tombstone. */
+  private static @Nullable VersionedValue live(@Nullable VersionedValue newest) {
+    return newest == null || newest.isTombstone() ? null : newest;
+  }
+
+  private boolean holds(Comparison comparison) {
+    return Conditions.hold(
+        comparison.relation(), comparison.operand(), live(keySpace.newest(comparison.key())));
+  }
+
+  private static Outcome preconditionFailed(int change, @Nullable VersionedValue current) {
+    return current == null
+        ? new Outcome.PreconditionFailed(change, 0, 0)
+        : new Outcome.PreconditionFailed(change, current.version(), current.modRevision());
+  }
+}

@@ -1,0 +1,123 @@
+package io.raftkv.domain.state;
+
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.shard.TransferredKey;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Applies the commands that grant and end leases. Apply thread only. */
+final class LeaseApplier {
+  private final KeyApplier keys;
+  private final LeaseTable leases;
+  private final StateHash hash;
+  private final ChangeListener listener;
+  private long count;
+  private long term; // of the current entry
+  private long index; // of the current entry
+
+  /** Creates a writer for the leases to which the keys of this writer are attached. */
+  LeaseApplier(KeyApplier keys, StateHash hash, ChangeListener listener) {
+    this.keys = keys;
+    this.leases = keys.leases();
+    this.hash = hash;
+    this.listener = listener;
+    this.count = leases.size();
+  }
+
+  /** Notes the entry whose commands follow. */
+  void beginEntry(LogEntry entry) {
+    term = entry.term();
+    index = entry.index();
+  }
+
+  /** Returns the {@link MemoryEstimate} of the leases without their keys. */
+  long bytes() {
+    return MemoryEstimate.LEASE_BYTES * count;
+  }
+
+  Outcome grant(Command.GrantLease grant) {
+    if (leases.get(grant.id()) != null) {
+      return new Outcome.LeaseExists();
+    }
+    Lease lease = leases.add(new Lease(grant.id(), grant.timeToLiveMillis(), index, grant.owner()));
+    hash.add(lease);
+    count++;
+    listener.leaseGranted(lease);
+    return new Outcome.LeaseGranted();
+  }
+
+  /** Takes over a lease of another group, unless a lease has its id already. */
+  void adopt(TransferredKey.LeaseCopy copy) {
+    var _ = grant(new Command.GrantLease(copy.id(), copy.timeToLiveMillis()));
+  }
+
+  /** Ends copies of earlier leases with the same ids, and returns whether there were any. */
+  boolean endOutdated(List<TransferredKey.LeaseCopy> copies) {
+    Set<Lease> outdated = new LinkedHashSet<>();
+    for (TransferredKey.LeaseCopy copy : copies) {
+      Lease known = leases.get(copy.id());
+      if (known != null && known.timeToLiveMillis() < copy.timeToLiveMillis()) {
+        outdated.add(known);
+      }
+    }
+    var _ = end(outdated, KeyChange.Kind.EXPIRE);
+    return !outdated.isEmpty();
+  }
+
+  /** Ends these copies, except for those that have been replaced. */
+  Outcome endCopies(List<TransferredKey.LeaseCopy> copies) {
+    List<Lease> ended = copies.stream().map(this::sameLease).filter(Objects::nonNull).toList();
+    return end(ended, KeyChange.Kind.EXPIRE);
+  }
+
+  private @Nullable Lease sameLease(TransferredKey.LeaseCopy copy) {
+    Lease known = leases.get(copy.id());
+    return known != null && known.timeToLiveMillis() == copy.timeToLiveMillis() ? known : null;
+  }
+
+  Outcome revoke(Command.RevokeLease revoke) {
+    Lease lease = leases.get(revoke.id());
+    if (lease != null && isClaimed(lease)) {
+      return new Outcome.WrongShard();
+    }
+    return lease == null ? new Outcome.LeaseNotFound() : end(List.of(lease), KeyChange.Kind.DELETE);
+  }
+
+  /** Ends the overdue leases, except for those that were granted anew. */
+  Outcome end(Command.EndLeases end) {
+    Set<Lease> overdue = new LinkedHashSet<>();
+    if (end.term() == term) {
+      for (Command.OverdueLease named : end.leases()) {
+        Lease lease = leases.get(named.id());
+        if (lease != null && lease.grantIndex() == named.grantIndex()) {
+          overdue.add(lease);
+        }
+      }
+    }
+    return end(overdue, KeyChange.Kind.EXPIRE);
+  }
+
+  private boolean isClaimed(Lease lease) {
+    return keys.territory().claims().blockAny(leases.keys(lease.id()));
+  }
+
+  /** Ends the leases. A lease stays while a transaction relies on one of its keys. */
+  private Outcome end(Collection<Lease> due, KeyChange.Kind kind) {
+    List<Lease> ended = due.stream().filter(lease -> !isClaimed(lease)).toList();
+    ended.forEach(leases::remove); // first, so that nobody finds a lease that has lost its keys
+    int removed = keys.removeKeysOf(ended, kind);
+    for (Lease lease : ended) {
+      hash.remove(lease);
+      keys.territory().loans().end(lease.id());
+      count--;
+      listener.leaseEnded(lease);
+    }
+    return new Outcome.LeasesEnded(keys.revision(), ended.size(), removed);
+  }
+}

@@ -1,0 +1,102 @@
+package io.raftkv.domain.state;
+
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One application of a {@link Command.OrderedTxn}. It first chooses the path and finds all keys,
+ * and changes something only if nothing can fail any more.
+ */
+final class OrderedTxnApplier {
+  private final KeyApplier writer;
+
+  private OrderedTxnApplier(KeyApplier writer) {
+    this.writer = writer;
+  }
+
+  static Outcome apply(KeyApplier writer, Command.OrderedTxn txn) {
+    OrderedTxnApplier run = new OrderedTxnApplier(writer);
+    TxnPath path =
+        TxnPath.of(txn.branches(), writer.keySpace(), writer.revision(), txn.keysAtMost());
+    List<List<KeyEntry>> found = new ArrayList<>();
+    boolean changes = false;
+    boolean lacksKey = false;
+    boolean lacksLease = false;
+    for (TxnTree.Write write : path.writes()) {
+      List<KeyEntry> keys = path.find(write.range());
+      changes |= write instanceof TxnTree.Write.Put || !keys.isEmpty();
+      lacksKey |= write instanceof TxnTree.Write.Rewrite && keys.isEmpty();
+      lacksLease |= writer.lacksLease(lease(write));
+      found.add(keys);
+    }
+    if (path.hasTooManyKeys()) {
+      return new Outcome.TooManyKeys();
+    }
+    if (lacksKey) {
+      return new Outcome.KeyNotFound();
+    }
+    if (lacksLease) {
+      return new Outcome.LeaseNotFound();
+    }
+    if (changes) {
+      writer.beginRevision();
+    }
+    List<Long> effects = new ArrayList<>();
+    for (int i = 0; i < found.size(); i++) {
+      effects.add(run.apply(path.writes().get(i), found.get(i)));
+    }
+    return new Outcome.OrderedTxnApplied(writer.revision(), path.decisions(), effects);
+  }
+
+  private static long lease(TxnTree.Write write) {
+    return switch (write) {
+      case TxnTree.Write.Put(Command.Put put) -> put.lease();
+      case TxnTree.Write.Rewrite(Key _, Value _, TxnTree.Lifetime lifetime) when lifetime != null ->
+          lifetime.lease();
+      case TxnTree.Write _ -> Command.NO_LEASE;
+    };
+  }
+
+  /** Returns the put that has the same effect on a key with this current version. */
+  private static Command.Put put(TxnTree.Write.Rewrite rewrite, VersionedValue current) {
+    Value value = rewrite.value();
+    TxnTree.Lifetime lifetime = rewrite.lifetime();
+    return new Command.Put(
+        rewrite.key(),
+        value == null ? current.value() : value,
+        lifetime == null ? current.deadlineMillis() : lifetime.deadlineMillis(),
+        Precondition.NONE,
+        lifetime == null ? current.lease() : lifetime.lease());
+  }
+
+  private @Nullable VersionedValue current(Key key) {
+    VersionedValue newest = writer.keySpace().newest(key);
+    return newest == null || newest.isTombstone() ? null : newest;
+  }
+
+  private long apply(TxnTree.Write write, List<KeyEntry> found) {
+    return switch (write) {
+      case TxnTree.Write.Put(Command.Put put) -> writer.write(put);
+      case TxnTree.Write.Rewrite rewrite ->
+          writer.write(put(rewrite, found.getFirst().versioned()));
+      case TxnTree.Write.Delete _ -> {
+        long deleted = 0;
+        for (KeyEntry entry : found) {
+          VersionedValue current = current(entry.key());
+          if (current != null) { // an earlier deletion of the same command may have taken it
+            writer.delete(new KeyEntry(entry.key(), current));
+            deleted++;
+          }
+        }
+        yield deleted;
+      }
+    };
+  }
+}
