@@ -141,6 +141,7 @@ final class WallsTest {
             "io.raftkv.bootstrap..",
             "io.raftkv.client..",
             "io.raftkv.embedded..",
+            "io.raftkv.history..",
             "io.raftkv.testkit..",
             "io.raftkv.benchmarks..") // benchmarks create the folders that they measure
         .and()
