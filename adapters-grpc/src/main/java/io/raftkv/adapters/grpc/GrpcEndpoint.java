@@ -9,6 +9,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.edge.ConnectionLimit;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.protocol.kvstore.KVStoreGrpc;
 import io.raftkv.protocol.v1.AccessGrpc;
@@ -158,7 +159,7 @@ public final class GrpcEndpoint {
         io.grpc.protobuf.services.ProtoReflectionService.newInstance());
   }
 
-  private static void secure(NettyServerBuilder builder, @Nullable GrpcTls tls) {
+  private static void secure(NettyServerBuilder builder, @Nullable ServerTls tls) {
     if (tls != null && tls.allowsPlain()) {
       builder.protocolNegotiator(
           new GrpcTlsDetection(

@@ -1,5 +1,6 @@
 package io.raftkv.adapters.grpc;
 
+import io.raftkv.application.edge.ServerTls;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,4 +19,4 @@ public record GrpcOptions(
     int maxRequestBytes,
     int maxKeyBytes,
     int maxConnections,
-    @Nullable GrpcTls tls) {}
+    @Nullable ServerTls tls) {}

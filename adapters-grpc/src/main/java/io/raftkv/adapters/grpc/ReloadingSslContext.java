@@ -7,6 +7,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.IdentityCipherSuiteFilter;
 import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.raftkv.application.edge.ServerTls;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.SSLContext;
@@ -19,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * certificate and no session is used after its files have changed. Thread-safe.
  */
 public final class ReloadingSslContext extends SslContext {
-  private final GrpcTls tls;
+  private final ServerTls tls;
   private final ApplicationProtocolConfig protocols;
   private final AtomicReference<Known> known = new AtomicReference<>();
 
   /** The latest context, and the same context for Netty. */
   private record Known(SSLContext context, JdkSslContext netty) {}
 
-  ReloadingSslContext(GrpcTls tls) {
+  ReloadingSslContext(ServerTls tls) {
     this(tls, "h2");
   }
 
@@ -36,7 +37,7 @@ public final class ReloadingSslContext extends SslContext {
    * @param protocols the protocols by their names in ALPN. The first one that a client knows is
    *     chosen
    */
-  public ReloadingSslContext(GrpcTls tls, String... protocols) {
+  public ReloadingSslContext(ServerTls tls, String... protocols) {
     this.tls = tls;
     this.protocols =
         new ApplicationProtocolConfig(

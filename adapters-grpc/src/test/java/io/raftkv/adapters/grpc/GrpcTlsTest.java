@@ -13,6 +13,7 @@ import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.application.port.RateLimiter;
 import io.raftkv.protocol.v1.AccessGrpc;
 import io.raftkv.protocol.v1.AddUserRequest;
@@ -54,7 +55,7 @@ final class GrpcTlsTest {
     return authority.context(authority.issue(CertificateSpec.server()));
   }
 
-  private ServedCalls serve(boolean locked, GrpcTls tls) throws IOException {
+  private ServedCalls serve(boolean locked, ServerTls tls) throws IOException {
     ServedCalls calls = new ServedCalls(locked, RateLimiter.NONE, tls);
     served = calls;
     return calls;
@@ -92,7 +93,7 @@ final class GrpcTlsTest {
   @Test
   void clientMustTrustTheServer() throws IOException {
     SSLContext own = server(AUTHORITY);
-    ServedCalls calls = serve(false, new GrpcTls(() -> own, false));
+    ServedCalls calls = serve(false, new ServerTls(() -> own, false));
     assertEquals("OK", put(channel(calls, AUTHORITY, null), "k"));
     assertEquals("UNAVAILABLE", put(channel(calls, OTHER, null), "k"));
     assertEquals("UNAVAILABLE", put(calls.channel, "k"), "without TLS");
@@ -101,7 +102,7 @@ final class GrpcTlsTest {
   @Test
   void aPortThatAllowsPlainServesBothAndCountsPlain() throws IOException {
     SSLContext own = server(AUTHORITY);
-    ServedCalls calls = serve(false, new GrpcTls(() -> own, false, true));
+    ServedCalls calls = serve(false, new ServerTls(() -> own, false, true));
     assertEquals("OK", put(channel(calls, AUTHORITY, null), "k"));
     assertEquals("UNAVAILABLE", put(channel(calls, OTHER, null), "k"));
     assertEquals(0, calls.endpoint.connections().plainAccepted());
@@ -112,7 +113,7 @@ final class GrpcTlsTest {
   @Test
   void clientWithoutATrustedCertificateIsRefused() throws IOException {
     SSLContext own = server(AUTHORITY);
-    ServedCalls calls = serve(false, new GrpcTls(() -> own, true));
+    ServedCalls calls = serve(false, new ServerTls(() -> own, true));
     assertEquals("UNAVAILABLE", put(channel(calls, AUTHORITY, null), "k"));
     TestIdentity strange = OTHER.issue(CertificateSpec.client("ann"));
     assertEquals("UNAVAILABLE", put(channel(calls, AUTHORITY, strange), "k"));
@@ -123,7 +124,7 @@ final class GrpcTlsTest {
   @Test
   void certificateIdentifiesTheUserOfItsName() throws IOException {
     SSLContext own = server(AUTHORITY);
-    ServedCalls calls = serve(true, new GrpcTls(() -> own, true));
+    ServedCalls calls = serve(true, new ServerTls(() -> own, true));
     Channel ann = channel(calls, AUTHORITY, AUTHORITY.issue(CertificateSpec.client("ann")));
     assertEquals("UNAUTHENTICATED", put(ann, "a/k"), "before there is such a user");
     Channel admin =
@@ -155,7 +156,7 @@ final class GrpcTlsTest {
   @Test
   void renewedCertificateIsUsedForNewConnections() throws IOException {
     AtomicReference<SSLContext> current = new AtomicReference<>(server(AUTHORITY));
-    ServedCalls calls = serve(false, new GrpcTls(current::get, false));
+    ServedCalls calls = serve(false, new ServerTls(current::get, false));
     Channel before = channel(calls, AUTHORITY, null);
     assertEquals("OK", put(before, "k"));
     current.set(server(OTHER));

@@ -16,6 +16,7 @@ import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.AdmissionControl;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.port.RateLimiter;
@@ -68,7 +69,7 @@ final class ServedCalls implements AutoCloseable {
     this(false, RateLimiter.NONE, null);
   }
 
-  ServedCalls(boolean locked, RateLimiter limiter, @Nullable GrpcTls tls) throws IOException {
+  ServedCalls(boolean locked, RateLimiter limiter, @Nullable ServerTls tls) throws IOException {
     InstantSource clock = () -> Instant.ofEpochMilli(millis.get());
     AtomicReference<ScriptedLog> made = new AtomicReference<>();
     live =

@@ -3,7 +3,6 @@ package io.raftkv.adapters.http;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
-import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.adapters.http.routes.AllRoutes;
 import io.raftkv.application.api.Alarm;
 import io.raftkv.application.api.ByteBudget;
@@ -14,6 +13,7 @@ import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.AdmissionControl;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.port.RateLimiter;
@@ -102,7 +102,8 @@ public final class ServedStore implements AutoCloseable {
     public RateLimiter limiter = RateLimiter.NONE;
     public boolean locked;
     public boolean openMetrics;
-    public @Nullable HttpTls tls = OVER_TLS ? new HttpTls(() -> Certificates.SERVER, false) : null;
+    public @Nullable ServerTls tls =
+        OVER_TLS ? new ServerTls(() -> Certificates.SERVER, false) : null;
 
     public Setup with(Consumer<Setup> change) {
       change.accept(this);
@@ -143,7 +144,7 @@ public final class ServedStore implements AutoCloseable {
   }
 
   /** Starts an endpoint with these TLS settings. */
-  public ServedStore(HttpTls tls) throws IOException {
+  public ServedStore(ServerTls tls) throws IOException {
     this(
         new Setup()
             .with(setup -> setup.readTimeout = Duration.ofSeconds(2))

@@ -6,11 +6,9 @@ import dagger.Provides;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftkv.adapters.grpc.GrpcOptions;
-import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.adapters.grpc.etcd.EtcdOptions;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
-import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.application.api.AccessControl;
 import io.raftkv.application.api.Accounts;
 import io.raftkv.application.api.Backups;
@@ -24,6 +22,7 @@ import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.Snapshots;
 import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.edge.AdmissionControl;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.port.RateLimiter;
@@ -145,13 +144,7 @@ interface EndpointModule {
         configuration.value(Settings.METRICS_AUTH),
         clusterToken(configuration),
         edge,
-        tls.map(
-                own ->
-                    new HttpTls(
-                        own::context,
-                        configuration.value(Settings.TLS_CLIENTS),
-                        TransitionSettings.allowsPlain(configuration)))
-            .orElse(null),
+        serverTls(configuration, tls),
         configuration.value(Settings.ETCD_ADDR).isPresent() ? EtcdOptions.REQUEST_BYTES_MAX : 0);
   }
 
@@ -170,7 +163,7 @@ interface EndpointModule {
             Math.toIntExact(configuration.value(Settings.MAX_REQUEST_SIZE)),
             Math.toIntExact(configuration.value(Settings.MAX_KEY_SIZE)),
             connections.grpc(),
-            grpcTls(configuration, tls)));
+            serverTls(configuration, tls)));
   }
 
   /** Provides the options of the API for clients of etcd; empty if it is disabled. */
@@ -185,15 +178,15 @@ interface EndpointModule {
                     address.host(),
                     address.port(),
                     connections.grpc(),
-                    grpcTls(configuration, tls),
+                    serverTls(configuration, tls),
                     configuration.value(Settings.METRICS_ENABLED)
                         && !configuration.value(Settings.METRICS_AUTH)));
   }
 
-  private static @Nullable GrpcTls grpcTls(Configuration configuration, Optional<NodeTls> tls) {
+  private static @Nullable ServerTls serverTls(Configuration configuration, Optional<NodeTls> tls) {
     return tls.map(
             own ->
-                new GrpcTls(
+                new ServerTls(
                     own::context,
                     configuration.value(Settings.TLS_CLIENTS),
                     TransitionSettings.allowsPlain(configuration)))

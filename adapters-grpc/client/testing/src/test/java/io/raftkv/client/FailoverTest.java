@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.adapters.grpc.GrpcEndpoint;
-import io.raftkv.adapters.grpc.GrpcTls;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.application.port.AppendReply;
 import io.raftkv.testkit.LoopbackPort;
 import io.raftkv.testkit.tls.CertificateSpec;
@@ -193,7 +193,7 @@ final class FailoverTest {
     Path key = folder.resolve("client.key");
     authority.issue(CertificateSpec.client("ann")).write(certificate, key);
     var context = authority.context(authority.issue(CertificateSpec.server()));
-    GrpcEndpoint endpoint = server.open(0, new GrpcTls(() -> context, true));
+    GrpcEndpoint endpoint = server.open(0, new ServerTls(() -> context, true));
     opened.add(endpoint);
     RaftKvClientBuilder builder =
         RaftKvClient.builder()

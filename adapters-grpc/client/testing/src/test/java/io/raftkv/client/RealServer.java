@@ -2,7 +2,6 @@ package io.raftkv.client;
 
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcOptions;
-import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Deadlines;
@@ -11,6 +10,7 @@ import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.AdmissionControl;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.port.RateLimiter;
@@ -73,12 +73,12 @@ final class RealServer implements AutoCloseable {
   }
 
   /** Opens another endpoint of the same store. */
-  GrpcEndpoint open(int port, @Nullable GrpcTls tls) throws IOException {
+  GrpcEndpoint open(int port, @Nullable ServerTls tls) throws IOException {
     return open("127.0.0.1", port, tls);
   }
 
   /** Opens another endpoint of the same store, at the given address of this machine. */
-  GrpcEndpoint open(String host, int port, @Nullable GrpcTls tls) throws IOException {
+  GrpcEndpoint open(String host, int port, @Nullable ServerTls tls) throws IOException {
     AccessUseCases access = live.access(locked);
     return GrpcEndpoint.start(
         new GrpcOptions(host, port, 1 << 20, 4096, 1_000, tls),

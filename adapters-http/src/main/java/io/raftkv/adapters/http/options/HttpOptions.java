@@ -1,5 +1,6 @@
 package io.raftkv.adapters.http.options;
 
+import io.raftkv.application.edge.ServerTls;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ public record HttpOptions(
     boolean metricsAuth,
     @Nullable String clusterToken,
     EdgeOptions edge,
-    @Nullable HttpTls tls,
+    @Nullable ServerTls tls,
     int etcdRequestBytes) {
   /** Refuses limits that are not positive, and an empty cluster token, which anybody could send. */
   public HttpOptions {

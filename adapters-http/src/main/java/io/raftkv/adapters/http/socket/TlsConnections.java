@@ -1,7 +1,7 @@
 package io.raftkv.adapters.http.socket;
 
-import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.application.edge.ConnectionLimit;
+import io.raftkv.application.edge.ServerTls;
 import io.undertow.protocols.ssl.UndertowXnioSsl;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -35,13 +35,13 @@ final class TlsConnections {
 
   private static final Logger LOG = LogManager.getLogger(TlsConnections.class);
 
-  private final HttpTls tls;
+  private final ServerTls tls;
   private final Xnio xnio;
   private final Duration handshakeTimeout;
   private final ParseErrorHandler unparsed;
   private final OptionMap options;
 
-  TlsConnections(HttpTls tls, Xnio xnio, Duration handshakeTimeout, ParseErrorHandler unparsed) {
+  TlsConnections(ServerTls tls, Xnio xnio, Duration handshakeTimeout, ParseErrorHandler unparsed) {
     this.tls = tls;
     this.xnio = xnio;
     this.handshakeTimeout = handshakeTimeout;

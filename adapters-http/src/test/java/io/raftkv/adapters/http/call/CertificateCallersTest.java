@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
-import io.raftkv.adapters.http.options.HttpTls;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.testkit.access.AccessUseCases;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
@@ -28,7 +28,8 @@ final class CertificateCallersTest {
   @BeforeEach
   void start() throws IOException {
     server =
-        ServedStore.locked(setup -> setup.tls = new HttpTls(() -> AUTHORITY.context(SERVER), true));
+        ServedStore.locked(
+            setup -> setup.tls = new ServerTls(() -> AUTHORITY.context(SERVER), true));
   }
 
   @AfterEach

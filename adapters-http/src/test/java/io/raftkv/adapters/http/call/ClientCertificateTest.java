@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.HttpOptions;
-import io.raftkv.adapters.http.options.HttpTls;
 import io.raftkv.adapters.http.socket.HttpListener;
 import io.raftkv.adapters.http.socket.ParseErrorHandler;
 import io.raftkv.application.edge.CertificateName;
 import io.raftkv.application.edge.RequestIds;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.testkit.tls.TestIdentity;
@@ -81,25 +81,25 @@ final class ClientCertificateTest {
     assertEquals(
         List.of("admin", "admin"),
         names(
-            new HttpTls(() -> authority.context(server), true),
+            new ServerTls(() -> authority.context(server), true),
             seen,
             authority,
             authority.issue(CertificateSpec.client("admin"))));
     assertEquals(
         List.of("null", "null"),
         names(
-            new HttpTls(() -> authority.context(server), true),
+            new ServerTls(() -> authority.context(server), true),
             seen,
             authority,
             authority.issue(CertificateSpec.client("x").named("CN=a,CN=b"))));
     assertEquals(
         List.of("null", "null"),
-        names(new HttpTls(() -> authority.context(server), false), seen, authority, null));
+        names(new ServerTls(() -> authority.context(server), false), seen, authority, null));
     assertEquals(List.of("null", "null"), names(null, seen, null, null));
   }
 
   private static List<String> names(
-      @Nullable HttpTls tls,
+      @Nullable ServerTls tls,
       List<String> seen,
       @Nullable TestCa authority,
       @Nullable TestIdentity client)

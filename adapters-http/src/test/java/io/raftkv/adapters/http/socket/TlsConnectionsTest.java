@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
 import io.raftkv.adapters.http.ServedStore;
-import io.raftkv.adapters.http.options.HttpTls;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.testkit.tls.TestIdentity;
@@ -44,8 +44,8 @@ final class TlsConnectionsTest {
 
   @BeforeEach
   void start() throws IOException {
-    open = new ServedStore(new HttpTls(present::get, false));
-    mutual = new ServedStore(new HttpTls(present::get, true));
+    open = new ServedStore(new ServerTls(present::get, false));
+    mutual = new ServedStore(new ServerTls(present::get, true));
   }
 
   @AfterEach
@@ -138,7 +138,7 @@ final class TlsConnectionsTest {
 
   @Test
   void aPortThatAllowsPlainServesBothAndCountsPlain() throws IOException {
-    try (ServedStore both = new ServedStore(new HttpTls(present::get, false, true));
+    try (ServedStore both = new ServedStore(new ServerTls(present::get, false, true));
         RawHttp secured = new RawHttp(both.endpoint.address(), AUTHORITY.context(null));
         RawHttp plain = new RawHttp(both.endpoint.address(), null)) {
       for (RawHttp http : List.of(secured, plain, secured, plain)) {
@@ -153,7 +153,7 @@ final class TlsConnectionsTest {
 
   @Test
   void aPlainRequestMayPauseAfterItsFirstByte() throws IOException {
-    try (ServedStore both = new ServedStore(new HttpTls(present::get, false, true));
+    try (ServedStore both = new ServedStore(new ServerTls(present::get, false, true));
         Socket plain = new Socket()) {
       plain.connect(both.endpoint.address());
       plain.setSoTimeout(10_000);

@@ -11,7 +11,6 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
 import io.raftkv.adapters.grpc.CallMemory;
 import io.raftkv.adapters.grpc.GrpcEndpoint;
 import io.raftkv.adapters.grpc.GrpcObserver;
-import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.adapters.grpc.GrpcTlsDetection;
 import io.raftkv.adapters.grpc.MalformedRequestGuard;
 import io.raftkv.adapters.grpc.MetricsInterceptor;
@@ -19,6 +18,7 @@ import io.raftkv.adapters.grpc.ReloadingSslContext;
 import io.raftkv.adapters.grpc.RequestMemory;
 import io.raftkv.adapters.grpc.ServerSockets;
 import io.raftkv.application.edge.ConnectionLimit;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.problem.Problem;
 import java.io.IOException;
@@ -133,7 +133,7 @@ public final class EtcdEndpoint {
     return endpoint;
   }
 
-  private static ProtocolNegotiator negotiator(@Nullable GrpcTls tls, JsonServer json) {
+  private static ProtocolNegotiator negotiator(@Nullable ServerTls tls, JsonServer json) {
     Consumer<ChannelPipeline> http1 = pipeline -> JsonConnection.addTo(pipeline, json);
     ProtocolSwitch plain = new ProtocolSwitch(null, http1);
     if (tls == null) {

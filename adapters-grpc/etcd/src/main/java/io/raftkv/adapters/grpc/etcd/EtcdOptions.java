@@ -1,7 +1,7 @@
 package io.raftkv.adapters.grpc.etcd;
 
 import io.raftkv.adapters.grpc.GrpcOptions;
-import io.raftkv.adapters.grpc.GrpcTls;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.domain.key.Key;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasMetrics whether {@code GET /metrics} exists, for everybody
  */
 public record EtcdOptions(
-    String host, int port, int maxConnections, @Nullable GrpcTls tls, boolean hasMetrics) {
+    String host, int port, int maxConnections, @Nullable ServerTls tls, boolean hasMetrics) {
   /** The longest request, in bytes. */
   public static final int REQUEST_BYTES_MAX = EtcdKvService.REQUEST_BYTES_MAX;
 

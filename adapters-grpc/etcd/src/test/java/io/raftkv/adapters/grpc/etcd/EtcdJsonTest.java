@@ -3,8 +3,8 @@ package io.raftkv.adapters.grpc.etcd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.application.api.Cluster;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.protocol.etcd.ClusterGrpc;
 import io.raftkv.protocol.etcd.MemberListRequest;
 import io.raftkv.testkit.tls.CertificateSpec;
@@ -138,7 +138,7 @@ final class EtcdJsonTest {
   void oneTlsPortServesBothVersionsOfHttp() throws Exception {
     TestCa authority = TestCa.named("authority");
     SSLContext own = authority.context(authority.issue(CertificateSpec.server()));
-    try (ServedEtcd secured = new ServedEtcd(false, new GrpcTls(() -> own, false));
+    try (ServedEtcd secured = new ServedEtcd(false, new ServerTls(() -> own, false));
         HttpClient secure =
             HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_2) // offers both in ALPN
@@ -158,7 +158,7 @@ final class EtcdJsonTest {
   void aPortThatAllowsPlainListsTheMembersWithTheSchemeOfTheCall() throws Exception {
     TestCa authority = TestCa.named("authority");
     SSLContext own = authority.context(authority.issue(CertificateSpec.server()));
-    try (ServedEtcd both = new ServedEtcd(false, new GrpcTls(() -> own, false, true));
+    try (ServedEtcd both = new ServedEtcd(false, new ServerTls(() -> own, false, true));
         HttpClient any = HttpClient.newBuilder().sslContext(authority.context(null)).build()) {
       both.cluster.members =
           List.of(new Cluster.Member("n1", "n1:7000", true, "leader", null, "1", 9, 9, 0, null));

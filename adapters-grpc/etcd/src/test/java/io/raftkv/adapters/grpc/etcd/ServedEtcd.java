@@ -2,7 +2,6 @@ package io.raftkv.adapters.grpc.etcd;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.raftkv.adapters.grpc.GrpcTls;
 import io.raftkv.application.api.Backups;
 import io.raftkv.application.api.ByteBudget;
 import io.raftkv.application.api.Deadlines;
@@ -13,6 +12,7 @@ import io.raftkv.application.api.ResponseBudget;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.edge.AdmissionControl;
+import io.raftkv.application.edge.ServerTls;
 import io.raftkv.application.edge.SlowRequests;
 import io.raftkv.application.edge.UseCases;
 import io.raftkv.application.port.RateLimiter;
@@ -60,12 +60,12 @@ final class ServedEtcd implements AutoCloseable {
    *
    * @param locked whether callers need credentials
    */
-  ServedEtcd(boolean locked, @Nullable GrpcTls tls) throws IOException {
+  ServedEtcd(boolean locked, @Nullable ServerTls tls) throws IOException {
     this(locked, tls, new ResponseBudget(64 << 20, 256 << 20), new Retention(1_000, 1 << 26));
   }
 
   /** Starts an endpoint with this memory for answers and for history. */
-  ServedEtcd(boolean locked, @Nullable GrpcTls tls, ResponseBudget answers, Retention retention)
+  ServedEtcd(boolean locked, @Nullable ServerTls tls, ResponseBudget answers, Retention retention)
       throws IOException {
     this.answers = answers;
     InstantSource clock = InstantSource.system();
