@@ -320,7 +320,8 @@ final class MembershipChanger {
   private void tellToLeave(String nodeId, @Nullable String address) {
     UUID clusterId = identity.clusterId();
     if (clusterId != null && address != null) {
-      var _ = peers.call(address, new PeerMessage.Leave(clusterId, nodeId), StatusGossip.DEADLINE);
+      var _ =
+          peers.call(address, new PeerMessage.Leave(clusterId, nodeId), PeerCalls.SHORT_TIMEOUT);
     }
   }
 

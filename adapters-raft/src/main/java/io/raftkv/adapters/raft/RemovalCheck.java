@@ -43,7 +43,7 @@ public final class RemovalCheck {
         .map(
             address ->
                 peers
-                    .call(address, question, StatusGossip.DEADLINE)
+                    .call(address, question, PeerCalls.SHORT_TIMEOUT)
                     .handle(
                         (answer, _) ->
                             answer instanceof PeerMessage.ReportReply(PeerStatus report, _)

@@ -32,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * Safe for any thread.
  */
 final class StatusGossip {
-  /** The time in which a node must answer. */
-  static final Duration DEADLINE = Duration.ofSeconds(1);
 
   /** The greatest age of a report that shows that a node is alive. */
   static final Duration RECENT = Duration.ofSeconds(3);
@@ -118,7 +116,9 @@ final class StatusGossip {
    */
   CompletableFuture<@Nullable PeerStatus> ask(String nodeId, String address) {
     return handleReply(
-        nodeId, acknowledgedIndex(nodeId), peers.call(address, question(), DEADLINE));
+        nodeId,
+        acknowledgedIndex(nodeId),
+        peers.call(address, question(), PeerCalls.SHORT_TIMEOUT));
   }
 
   /** Asks the node as {@link #ask} does, but waits for a node that is still starting. */

@@ -46,7 +46,7 @@ final class Comparisons {
     Ranges.refuseUnordered(comparison, "prefix", "from", "to", "lease");
     RequestParser.refuseUnknown(comparison, FIELDS);
     return new Comparison(
-        OperationParser.key(call, comparison), relation(comparison), operand(comparison, FIELDS));
+        RequestParser.key(call, comparison), relation(comparison), operand(comparison, FIELDS));
   }
 
   /** Parses a condition of an ordered transaction, which can compare all keys of a range. */

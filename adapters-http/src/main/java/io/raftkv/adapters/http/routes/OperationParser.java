@@ -78,7 +78,7 @@ final class OperationParser {
       case "delete" -> new Operation.Write(delete(call, operation));
       case "get" -> {
         RequestParser.refuseUnknown(operation, KEY_FIELDS);
-        yield new Operation.Read(key(call, operation));
+        yield new Operation.Read(RequestParser.key(call, operation));
       }
       case "range", "delete_range", "txn" -> throw Ranges.unordered("op " + name);
       default -> throw RequestException.badRequest("invalid_request", "op is put, delete or get");
@@ -92,7 +92,7 @@ final class OperationParser {
 
   /** Parses a put. The caller has refused unknown fields. */
   Command.Put put(HttpCall call, JsonNode operation) {
-    return put(key(call, operation), operation);
+    return put(RequestParser.key(call, operation), operation);
   }
 
   /** Parses the rest of a put whose key is known. */
@@ -105,20 +105,6 @@ final class OperationParser {
 
   private static Command.Delete delete(HttpCall call, JsonNode operation) {
     RequestParser.refuseUnknown(operation, KEY_FIELDS);
-    return new Command.Delete(key(call, operation), Precondition.NONE);
-  }
-
-  /** Returns whether the element names a key, as text or in base64. */
-  static boolean hasKey(JsonNode element) {
-    return element.has("key") || element.has("key_base64");
-  }
-
-  /** Returns the key that the element names. */
-  static Key key(HttpCall call, JsonNode element) {
-    if (!hasKey(element)) {
-      throw RequestException.badRequest("invalid_request", "key is missing");
-    }
-    byte[] name = RequestParser.eitherBytes(element, "key", "key_base64");
-    return RequestParser.key(name, call.options().maxKeyBytes());
+    return new Command.Delete(RequestParser.key(call, operation), Precondition.NONE);
   }
 }

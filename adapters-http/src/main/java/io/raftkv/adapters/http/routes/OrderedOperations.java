@@ -67,7 +67,7 @@ final class OrderedOperations {
 
   private static KeyRange soleKey(HttpCall call, JsonNode operation) {
     RequestParser.refuseUnknown(operation, OperationParser.KEY_FIELDS);
-    return KeyRange.of(OperationParser.key(call, operation));
+    return KeyRange.of(RequestParser.key(call, operation));
   }
 
   private Write put(HttpCall call, JsonNode operation) {
@@ -84,7 +84,7 @@ final class OrderedOperations {
       throw RequestException.badRequest(
           "invalid_request", "keep_lease also keeps the time to live: leave out ttl and lease");
     }
-    Key key = OperationParser.key(call, operation);
+    Key key = RequestParser.key(call, operation);
     Value value = keepsValue ? null : RequestParser.value(operation, "value", "value_base64");
     Duration ttl = RequestParser.timeToLive(RequestParser.text(operation, "ttl"));
     return new Write.Rewrite(

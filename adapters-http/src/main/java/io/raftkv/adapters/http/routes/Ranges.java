@@ -30,13 +30,13 @@ final class Ranges {
 
   /** Returns the range that {@code key}, {@code prefix}, or {@code from} and {@code to} name. */
   static KeyRange ofKeys(HttpCall call, JsonNode object) {
-    if (!OperationParser.hasKey(object)) {
+    if (!RequestParser.hasKey(object)) {
       return of(call, object, "key, ");
     }
     if (object.has("prefix") || isInterval(object)) {
       throw choice("key, ");
     }
-    return KeyRange.of(OperationParser.key(call, object));
+    return KeyRange.of(RequestParser.key(call, object));
   }
 
   /** Returns the range that {@code prefix}, or {@code from} and {@code to}, name. */

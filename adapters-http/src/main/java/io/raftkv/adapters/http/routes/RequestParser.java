@@ -41,6 +41,20 @@ final class RequestParser {
     return Key.wrap(bytes);
   }
 
+  /** Returns the key that the element names. */
+  static Key key(HttpCall call, JsonNode element) {
+    if (!hasKey(element)) {
+      throw RequestException.badRequest("invalid_request", "key is missing");
+    }
+    byte[] name = eitherBytes(element, "key", "key_base64");
+    return key(name, call.options().maxKeyBytes());
+  }
+
+  /** Returns whether the element names a key, as text or in base64. */
+  static boolean hasKey(JsonNode element) {
+    return element.has("key") || element.has("key_base64");
+  }
+
   /** Returns the id by which a retry of the request is recognised, or null if it has none. */
   static @Nullable RequestId id(HttpCall call) {
     HeaderValues given = call.requestHeaders().get(IDEMPOTENCY_KEY);

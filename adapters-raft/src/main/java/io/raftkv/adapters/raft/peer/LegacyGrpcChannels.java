@@ -40,6 +40,11 @@ final class LegacyGrpcChannels implements AutoCloseable {
     this.security = security;
   }
 
+  /** Returns a channel that uses gRPC whenever the node at the address refuses the frames. */
+  PeerChannel withFallback(PeerChannel frames, String address) {
+    return new NegotiatingChannel(frames, new LegacyGrpcChannel(address, this));
+  }
+
   private synchronized EventLoopGroup threads() {
     EventLoopGroup started = threads;
     if (started == null) {

@@ -1,22 +1,17 @@
 package io.raftkv.adapters.raft.peer;
 
-import io.raftkv.adapters.raft.link.PeerConnectionException;
 import io.raftkv.application.port.MalformedBytesException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ConnectException;
-import java.net.NoRouteToHostException;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.StatusException;
-import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
 /** The calls of one group to the same group on other nodes, by address. Safe for any thread. */
 public final class PeerCalls {
+  /** The time in which a node must answer a simple request, such as one for its status. */
+  public static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
+
   /**
    * The longest silence during a snapshot. A peer whose disk hangs keeps the connection alive, so
    * the connection itself never times out.
@@ -55,7 +50,7 @@ public final class PeerCalls {
             .whenComplete(
                 (answer, fault) -> {
                   if (answer == null) {
-                    reply.completeExceptionally(unreachable(address, fault));
+                    reply.completeExceptionally(PeerUnreachableException.of(address, fault));
                     return;
                   }
                   try {
@@ -109,44 +104,7 @@ public final class PeerCalls {
     try {
       return connections.to(address).snapshot(group, question.toBytes(), silence);
     } catch (IOException e) {
-      throw unreachable(address, e);
+      throw PeerUnreachableException.of(address, e);
     }
-  }
-
-  static PeerUnreachableException unreachable(String address, Throwable fault) {
-    Throwable cause =
-        fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
-    return new PeerUnreachableException(address, reason(cause), wasSent(cause), cause);
-  }
-
-  /** Returns the reason on one line. The descriptions of gRPC may hold stack traces. */
-  private static String reason(Throwable fault) {
-    String text = fault.getMessage();
-    if (fault instanceof StatusException || fault instanceof StatusRuntimeException) {
-      Status status = Status.fromThrowable(fault);
-      if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-        return "timed out";
-      }
-      Throwable cause = status.getCause();
-      text = cause instanceof IOException ? cause.getMessage() : status.getDescription();
-    }
-    return text == null
-        ? fault.getClass().getSimpleName()
-        : text.lines().findFirst().orElse(fault.getClass().getSimpleName());
-  }
-
-  /** Returns whether the node may have got the question. */
-  private static boolean wasSent(Throwable fault) {
-    if (fault instanceof PeerConnectionException link) {
-      return link.wasSent();
-    }
-    for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
-      if (cause instanceof ConnectException
-          || cause instanceof NoRouteToHostException
-          || cause instanceof UnknownHostException) {
-        return false;
-      }
-    }
-    return true;
   }
 }

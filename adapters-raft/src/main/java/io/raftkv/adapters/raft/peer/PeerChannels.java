@@ -38,9 +38,7 @@ public final class PeerChannels implements AutoCloseable {
 
   private Opened open(String address) {
     PeerConnection link = new PeerConnection(address, security, threads);
-    return new Opened(
-        link,
-        new NegotiatingChannel(new FramedChannel(link), new LegacyGrpcChannel(address, grpc)));
+    return new Opened(link, grpc.withFallback(new FramedChannel(link), address));
   }
 
   /** Ends the calls under way, and closes all connections. */

@@ -1,6 +1,14 @@
 package io.raftkv.adapters.raft.peer;
 
+import io.raftkv.adapters.raft.link.PeerConnectionException;
 import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusException;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
 /** Thrown if a peer gives no answer. */
 public final class PeerUnreachableException extends IOException {
@@ -21,5 +29,43 @@ public final class PeerUnreachableException extends IOException {
   /** Returns whether the peer may have received the call. */
   public boolean wasSent() {
     return sent;
+  }
+
+  /** Returns the exception for a call to the address that has failed with this error. */
+  static PeerUnreachableException of(String address, Throwable fault) {
+    Throwable cause =
+        fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+    return new PeerUnreachableException(address, reason(cause), mayHaveArrived(cause), cause);
+  }
+
+  /** Returns the reason on one line. The descriptions of gRPC may hold stack traces. */
+  private static String reason(Throwable fault) {
+    String text = fault.getMessage();
+    if (fault instanceof StatusException || fault instanceof StatusRuntimeException) {
+      Status status = Status.fromThrowable(fault);
+      if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        return "timed out";
+      }
+      Throwable cause = status.getCause();
+      text = cause instanceof IOException ? cause.getMessage() : status.getDescription();
+    }
+    return text == null
+        ? fault.getClass().getSimpleName()
+        : text.lines().findFirst().orElse(fault.getClass().getSimpleName());
+  }
+
+  /** Returns whether the node may have got the question. */
+  private static boolean mayHaveArrived(Throwable fault) {
+    if (fault instanceof PeerConnectionException link) {
+      return link.wasSent();
+    }
+    for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
+      if (cause instanceof ConnectException
+          || cause instanceof NoRouteToHostException
+          || cause instanceof UnknownHostException) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -67,7 +67,7 @@ final class SnapshotParts extends InputStream {
     try {
       return call.read(silence.toMillis(), TimeUnit.MILLISECONDS);
     } catch (StatusException e) {
-      throw PeerCalls.unreachable(address, e);
+      throw PeerUnreachableException.of(address, e);
     } catch (TimeoutException e) {
       throw new IOException(address + " has sent nothing for " + silence.toMillis() + " ms", e);
     } catch (InterruptedException e) {

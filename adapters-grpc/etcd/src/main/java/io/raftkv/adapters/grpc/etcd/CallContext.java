@@ -23,6 +23,12 @@ final class CallContext {
   /** The sender of the current call. Set for each call. */
   static final Context.Key<CallContext> CURRENT = Context.key("visit");
 
+  /**
+   * Whether the current call came over TLS. The members' URLs get the scheme of the call, so that
+   * the list changes no client's scheme while nodes accept both.
+   */
+  static final Context.Key<Boolean> OVER_TLS = Context.keyWithDefault("over TLS", false);
+
   private final AdmissionControl entrance;
   private final Credentials credentials;
   private final CallOrigin origin;

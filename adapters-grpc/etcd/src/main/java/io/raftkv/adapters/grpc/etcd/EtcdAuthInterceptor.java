@@ -140,8 +140,7 @@ final class EtcdAuthInterceptor implements ServerInterceptor {
       CallContext visit, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     boolean overTls = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null;
     return Contexts.interceptCall(
-        Context.current()
-            .withValues(CallContext.CURRENT, visit, EtcdClusterService.OVER_TLS, overTls),
+        Context.current().withValues(CallContext.CURRENT, visit, CallContext.OVER_TLS, overTls),
         call,
         headers,
         next);

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.grpc.etcd;
 
-import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.raftkv.application.api.Cluster;
@@ -28,12 +27,6 @@ final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
   /** The name under which nodes tell each other the address of this API. */
   static final String API = "etcd";
 
-  /**
-   * Whether the current call came over TLS. The members' URLs get the scheme of the call, so that
-   * the list changes no client's scheme while nodes accept both.
-   */
-  static final Context.Key<Boolean> OVER_TLS = Context.keyWithDefault("over TLS", false);
-
   private final ResponseHeaders heads;
   private final Cluster cluster;
 
@@ -58,7 +51,7 @@ final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
   }
 
   private static String scheme() {
-    return OVER_TLS.get() ? "https" : "http";
+    return CallContext.OVER_TLS.get() ? "https" : "http";
   }
 
   private CompletableFuture<List<Member>> members(String scheme) {

@@ -107,7 +107,7 @@ public final class EtcdEndpoint {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(GrpcEndpoint.address(options.grpc()))
             .directExecutor() // no call blocks
-            .maxInboundMessageSize(EtcdKvService.REQUEST_BYTES_MAX + EXCESS_BYTES)
+            .maxInboundMessageSize(EtcdOptions.REQUEST_BYTES_MAX + EXCESS_BYTES)
             .maxInboundMetadataSize(METADATA_BYTES_MAX)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
             // The switch has a timeout of its own: gRPC's would end connections without HTTP/2.

@@ -36,8 +36,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Reads and writes of keys. */
 final class EtcdKvService extends KVGrpc.KVImplBase {
-  /** The largest request, in bytes. */
-  static final int REQUEST_BYTES_MAX = 3 << 19;
 
   /**
    * The greatest number of keys that one request deletes. They leave at one revision, and other
@@ -100,7 +98,7 @@ final class EtcdKvService extends KVGrpc.KVImplBase {
   }
 
   private static void checkSize(int bytes) {
-    if (bytes > REQUEST_BYTES_MAX) {
+    if (bytes > EtcdOptions.REQUEST_BYTES_MAX) {
       throw new EtcdException(EtcdErrors.TOO_LARGE);
     }
   }

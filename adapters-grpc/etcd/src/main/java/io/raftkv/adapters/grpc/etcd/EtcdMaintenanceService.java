@@ -63,8 +63,8 @@ final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
     StatusResponse.Builder status =
         StatusResponse.newBuilder()
             .setHeader(heads.now())
-            .setVersion(JsonServer.API_VERSION)
-            .setStorageVersion(JsonServer.API_VERSION)
+            .setVersion(EtcdVersion.API)
+            .setStorageVersion(EtcdVersion.API)
             .setDbSize(bytes)
             .setDbSizeInUse(bytes)
             .setDbSizeQuota(memory.quotaBytes())

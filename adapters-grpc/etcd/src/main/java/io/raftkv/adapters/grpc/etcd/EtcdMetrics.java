@@ -30,8 +30,8 @@ final class EtcdMetrics {
     series.add("debugging_mvcc_current_revision", "gauge", ResponseHeaders.shown(store.revision()));
     String id = String.format(Locale.ROOT, "%x", ResponseHeaders.id(leadership.nodeId()));
     series.add("server_id", "server_id", id);
-    series.add("server_version", "server_version", JsonServer.API_VERSION);
-    series.add("cluster_version", "cluster_version", JsonServer.CLUSTER_VERSION);
+    series.add("server_version", "server_version", EtcdVersion.API);
+    series.add("cluster_version", "cluster_version", EtcdVersion.CLUSTER);
     return series.text.toString();
   }
 

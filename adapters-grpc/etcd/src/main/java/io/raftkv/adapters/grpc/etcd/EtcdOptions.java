@@ -17,10 +17,9 @@ import org.jspecify.annotations.Nullable;
 public record EtcdOptions(
     String host, int port, int maxConnections, @Nullable ServerTls tls, boolean hasMetrics) {
   /** The longest request, in bytes. */
-  public static final int REQUEST_BYTES_MAX = EtcdKvService.REQUEST_BYTES_MAX;
+  public static final int REQUEST_BYTES_MAX = 3 << 19;
 
   GrpcOptions grpc() {
-    return new GrpcOptions(
-        host, port, EtcdKvService.REQUEST_BYTES_MAX, Key.MAX_BYTES, maxConnections, tls);
+    return new GrpcOptions(host, port, REQUEST_BYTES_MAX, Key.MAX_BYTES, maxConnections, tls);
   }
 }

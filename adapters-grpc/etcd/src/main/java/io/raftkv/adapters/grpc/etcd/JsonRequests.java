@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class JsonRequests extends HttpObjectAggregator {
   /** The largest body. Base64 takes four bytes for three. */
-  private static final int BODY_BYTES_MAX = (EtcdKvService.REQUEST_BYTES_MAX + (1 << 19)) / 3 * 4;
+  private static final int BODY_BYTES_MAX = (EtcdOptions.REQUEST_BYTES_MAX + (1 << 19)) / 3 * 4;
 
   private final ByteBudget.Share share;
   private final Queue<Integer> unanswered = new ArrayDeque<>(); // the sizes of whole requests

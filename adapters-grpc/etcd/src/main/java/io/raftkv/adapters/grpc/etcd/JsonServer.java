@@ -15,10 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The methods that can be called as JSON, and the answers that need no method. Thread-safe. */
 final class JsonServer {
-  /** The version of etcd whose API is served. Clients choose by it what they use. */
-  static final String API_VERSION = "3.6.0";
-
-  static final String CLUSTER_VERSION = "3.6";
   static final String VERSION = version();
 
   static final String JSON = "application/json";
@@ -51,8 +47,8 @@ final class JsonServer {
 
   private static String version() {
     JsonObject version = new JsonObject();
-    version.addProperty("etcdserver", API_VERSION);
-    version.addProperty("etcdcluster", API_VERSION);
+    version.addProperty("etcdserver", EtcdVersion.API);
+    version.addProperty("etcdcluster", EtcdVersion.API);
     return version.toString();
   }
 

@@ -49,7 +49,7 @@ final class KeyWatch implements Watcher {
   private static final int COLLECTED_BYTES_MAX = 32 << 10;
 
   /** The size from which on a response is sent in parts, if the client knows parts. */
-  private static final int WHOLE_BYTES_MAX = EtcdKvService.REQUEST_BYTES_MAX + (1 << 19);
+  private static final int WHOLE_BYTES_MAX = EtcdOptions.REQUEST_BYTES_MAX + (1 << 19);
 
   /** The size of events that a client which knows parts gets as the parts of one response. */
   private static final int JOINED_BYTES_MAX = 2 * WHOLE_BYTES_MAX;

@@ -67,7 +67,7 @@ final class SnapshotStream {
               .setHeader(header)
               .setRemainingBytes(remaining)
               .setBlob(next)
-              .setVersion(JsonServer.API_VERSION)
+              .setVersion(EtcdVersion.API)
               .build());
       if (isLast) {
         client.onCompleted();
