@@ -14,13 +14,18 @@ public final class InternalErrors {
 
   private InternalErrors() {}
 
+  /** Returns the error without the {@link CompletionException} in which later stages wrap it. */
+  public static Throwable unwrap(Throwable error) {
+    return error instanceof CompletionException && error.getCause() != null
+        ? error.getCause()
+        : error;
+  }
+
   /** Logs the exception, and returns a status that reveals nothing about it. */
   public static Status statusOf(Throwable fault) {
-    Throwable cause =
-        fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
     RequestTrace trace = MetricsInterceptor.TRACE.get();
     try (var _ = CloseableThreadContext.putAll(trace == null ? Map.of() : trace.fields())) {
-      LOG.error("a call failed", cause);
+      LOG.error("a call failed", unwrap(fault));
     }
     return Status.INTERNAL.withDescription(
         "the server failed; its log has more under this call's x-request-id");

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 
 /**
  * A client's stream of renewals. Several requests are worked on at once, and answered in their
@@ -140,12 +139,10 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
   private void end(Throwable fault) {
     ended = true;
     answers.clear();
-    Throwable cause =
-        fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+    Throwable cause = InternalErrors.unwrap(fault);
     client.onError(
         cause instanceof CallException refused
-            ? Statuses.of(refused.problem())
-                .asRuntimeException(Statuses.trailers(refused.problem()))
+            ? UnaryResponder.error(refused.problem())
             : InternalErrors.statusOf(cause).asRuntimeException());
   }
 

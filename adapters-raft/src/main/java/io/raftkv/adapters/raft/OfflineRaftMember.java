@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.log.LogScan;
 import io.raftkv.adapters.raft.log.VoteFile;
 import io.raftkv.adapters.raft.member.Member;
 import io.raftkv.adapters.raft.member.MemberFile;
+import io.raftkv.adapters.raft.support.DurableFiles;
 import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.NewerFormatException;
@@ -14,13 +15,9 @@ import io.raftkv.application.port.OfflineMember;
 import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -150,8 +147,7 @@ public final class OfflineRaftMember implements OfflineMember {
   public String setLogAside() throws IOException {
     Member member = member();
     if (!Files.exists(log(aside(member)))) {
-      Files.move(group(member), aside(member), StandardCopyOption.ATOMIC_MOVE);
-      sync(raftFolder);
+      DurableFiles.rename(group(member), aside(member));
     }
     return aside(member).toString();
   }
@@ -159,16 +155,8 @@ public final class OfflineRaftMember implements OfflineMember {
   @Override
   public String setIdentityAside() throws IOException {
     Path path = file.path();
-    Path folder = Objects.requireNonNull(path.toAbsolutePath().getParent(), "a file has a folder");
     Path aside = path.resolveSibling(path.getFileName() + ASIDE + "-" + member().clusterId());
-    Files.move(path, aside, StandardCopyOption.ATOMIC_MOVE);
-    sync(folder);
+    DurableFiles.rename(path, aside);
     return aside.toString();
-  }
-
-  private static void sync(Path folder) throws IOException {
-    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
   }
 }

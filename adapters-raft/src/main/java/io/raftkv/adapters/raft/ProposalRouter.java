@@ -7,6 +7,7 @@ import io.raftkv.adapters.raft.peer.PeerUnreachableException;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.replica.Submitted;
+import io.raftkv.adapters.raft.support.Futures;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.AppendReply;
 import io.raftkv.application.port.BatchCodec;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.IntSupplier;
 import org.apache.logging.log4j.CloseableThreadContext;
 import org.apache.logging.log4j.LogManager;
@@ -207,10 +207,7 @@ final class ProposalRouter {
     }
 
     private void handleFailure(@Nullable Throwable fault) {
-      Throwable why =
-          fault instanceof CompletionException && fault.getCause() != null
-              ? fault.getCause()
-              : fault;
+      Throwable why = fault == null ? null : Futures.unwrap(fault);
       if (why instanceof PeerUnreachableException unreachable && !unreachable.wasSent()) {
         retryLater();
       } else {

@@ -1,15 +1,13 @@
 package io.raftkv.adapters.raft.log;
 
+import io.raftkv.adapters.raft.support.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.Objects;
@@ -153,10 +151,7 @@ public final class FlushMark implements Closeable {
       FlushMark mark = new FlushMark(file, creationNanos(aside), required);
       mark.flushed(flushed);
       file.getFD().sync();
-      Files.move(aside, path, StandardCopyOption.ATOMIC_MOVE);
-      try (FileChannel folder = FileChannel.open(group, StandardOpenOption.READ)) {
-        folder.force(true);
-      }
+      DurableFiles.rename(aside, path);
       return mark;
     } catch (IOException e) {
       file.close();

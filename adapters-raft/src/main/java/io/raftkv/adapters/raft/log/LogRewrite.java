@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.log;
 
+import io.raftkv.adapters.raft.support.DurableFiles;
 import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.UnreadableBytesException;
@@ -51,9 +52,7 @@ public final class LogRewrite {
           damage.add(fault);
         }
       }
-      try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-        names.force(true);
-      }
+      DurableFiles.syncFolder(folder);
     }
     return damage;
   }

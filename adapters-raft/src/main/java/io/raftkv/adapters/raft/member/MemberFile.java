@@ -1,5 +1,6 @@
 package io.raftkv.adapters.raft.member;
 
+import io.raftkv.adapters.raft.support.DurableFiles;
 import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.NewerFormatException;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
@@ -157,9 +157,6 @@ public final class MemberFile {
       }
       channel.force(true);
     }
-    Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    DurableFiles.rename(aside, file);
   }
 }

@@ -1,11 +1,11 @@
 package io.raftkv.adapters.raft.peer;
 
 import io.raftkv.adapters.raft.link.PeerConnectionException;
+import io.raftkv.adapters.raft.support.Futures;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
-import java.util.concurrent.CompletionException;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusException;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
@@ -33,8 +33,7 @@ public final class PeerUnreachableException extends IOException {
 
   /** Returns the exception for a call to the address that has failed with this error. */
   static PeerUnreachableException of(String address, Throwable fault) {
-    Throwable cause =
-        fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+    Throwable cause = Futures.unwrap(fault);
     return new PeerUnreachableException(address, reason(cause), mayHaveArrived(cause), cause);
   }
 

@@ -1,10 +1,10 @@
 package io.raftkv.adapters.raft.replica;
 
+import io.raftkv.adapters.raft.support.Futures;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
@@ -107,10 +107,8 @@ final class Administration {
     if (answer != null && answer.isSuccess()) {
       return new AdminResult.Done();
     }
-    Throwable why = answer == null ? fault : answer.getException();
-    while (why instanceof CompletionException && why.getCause() != null) {
-      why = why.getCause();
-    }
+    Throwable error = answer == null ? fault : answer.getException();
+    Throwable why = error == null ? null : Futures.unwrap(error);
     if (why instanceof NotLeaderException || why instanceof LeaderNotReadyException) {
       return new AdminResult.NotLeader();
     }

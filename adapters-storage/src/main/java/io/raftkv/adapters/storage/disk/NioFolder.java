@@ -152,7 +152,8 @@ public final class NioFolder implements Folder {
     sync(path);
   }
 
-  private static void sync(@Nullable Path folder) throws IOException {
+  /** Writes the names in a folder to disk. Does nothing for null, the parent of a root. */
+  public static void sync(@Nullable Path folder) throws IOException {
     if (folder == null) {
       return;
     }

@@ -11,11 +11,9 @@ import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.domain.state.AppliedState;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -146,9 +144,7 @@ public final class StandaloneToCluster {
       aside = dataFolder.resolve(name + "-" + more);
     }
     Files.move(dataFolder.resolve(DataFolderNames.LOG), aside, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel channel = FileChannel.open(dataFolder, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    NioFolder.sync(dataFolder);
     return aside.toString();
   }
 }

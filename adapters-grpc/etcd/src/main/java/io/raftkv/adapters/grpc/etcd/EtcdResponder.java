@@ -11,9 +11,7 @@ import io.raftkv.application.edge.Admission;
 import io.raftkv.application.problem.Problems;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** The response to one call. */
 final class EtcdResponder {
@@ -70,7 +68,8 @@ final class EtcdResponder {
 
   /** Returns the status for an error; logs it unless it is an answer to the client. */
   static Status statusOf(Throwable fault) {
-    @Nullable Throwable cause = fault instanceof CompletionException ? fault.getCause() : fault;
-    return cause instanceof EtcdException known ? known.status() : InternalErrors.statusOf(fault);
+    return InternalErrors.unwrap(fault) instanceof EtcdException known
+        ? known.status()
+        : InternalErrors.statusOf(fault);
   }
 }

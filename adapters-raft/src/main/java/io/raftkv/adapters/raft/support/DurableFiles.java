@@ -1,0 +1,30 @@
+package io.raftkv.adapters.raft.support;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Objects;
+
+/** Changes of the names in a folder that survive a loss of power. */
+public final class DurableFiles {
+  private DurableFiles() {}
+
+  /**
+   * Renames a file or folder atomically within its folder, and then syncs that folder. The caller
+   * syncs the content first.
+   */
+  public static void rename(Path from, Path to) throws IOException {
+    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    syncFolder(Objects.requireNonNull(to.toAbsolutePath().getParent(), "a file has a folder"));
+  }
+
+  /** Writes the folder's names to disk, but not the content of its files. */
+  public static void syncFolder(Path folder) throws IOException {
+    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+}
