@@ -41,7 +41,7 @@ public final class CallMemory implements ServerInterceptor {
    *
    * @param errors translates the problem of a refused call
    */
-  public CallMemory(
+  CallMemory(
       ResponseBudget budget,
       ServerSockets sockets,
       Function<Problem, StatusRuntimeException> errors) {

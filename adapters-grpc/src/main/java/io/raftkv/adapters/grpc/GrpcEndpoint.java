@@ -1,7 +1,6 @@
 package io.raftkv.adapters.grpc;
 
 import io.grpc.BindableService;
-import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -22,27 +21,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
-/** The gRPC server. It is started and stopped once; {@link #look} is for one thread at a time. */
+/**
+ * The server for RaftKV's own gRPC APIs. It is started and stopped once; {@link #look} is for one
+ * thread at a time.
+ */
 public final class GrpcEndpoint {
   /** The size that a request may have beyond its values, for keys, lengths and tags. */
   private static final int FRAME_BYTES = 64 << 10;
 
-  private static final int METADATA_BYTES_MAX = 16 << 10;
-
-  /** The most concurrent calls of a connection. HTTP/2 recommends at least 100. */
-  private static final int CALLS_PER_CONNECTION_MAX = 20_000;
-
   private static final Duration HANDSHAKE = Duration.ofSeconds(10);
-
-  /** The idle time after which the server pings a client, to detect lost connections. */
-  private static final Duration KEEPALIVE = Duration.ofSeconds(30);
-
-  private static final Duration KEEPALIVE_ANSWER = Duration.ofSeconds(20);
-
-  /** The least time between two pings of a client. */
-  private static final Duration PINGS_LEAST_APART = Duration.ofSeconds(5);
 
   /** Health names that show whether the node is ready. The empty name is the whole server. */
   private static final List<String> SERVED =
@@ -57,8 +45,7 @@ public final class GrpcEndpoint {
   /** The name in the health service that shows whether the server needs a restart. */
   private static final String LIVENESS = "liveness";
 
-  private final Server server;
-  private final ServerSockets sockets;
+  private final GrpcServer server;
   private final UseCases useCases;
   private final HealthStatusManager health; // guarded by itself
   private final LongLivedStreams streams;
@@ -66,14 +53,12 @@ public final class GrpcEndpoint {
   private boolean draining; // guarded by health
 
   private GrpcEndpoint(
-      Server server,
-      ServerSockets sockets,
+      GrpcServer server,
       UseCases useCases,
       HealthStatusManager health,
       LongLivedStreams streams,
       RoutingTable routes) {
     this.server = server;
-    this.sockets = sockets;
     this.useCases = useCases;
     this.health = health;
     this.streams = streams;
@@ -92,50 +77,18 @@ public final class GrpcEndpoint {
     HealthStatusManager health = new HealthStatusManager();
     LongLivedStreams streams = new LongLivedStreams();
     RoutingTable routes = new RoutingTable(useCases.cluster(), useCases.shards());
-    InetSocketAddress address = address(options);
-    ServerSockets sockets = new ServerSockets("raftkv-grpc", options.maxConnections());
-    RequestMemory requests =
-        new RequestMemory(
-            useCases.requests(),
-            RequestMemory.READ_TIMEOUT,
-            MethodRules::isLasting,
-            UnaryResponder::error);
-    NettyServerBuilder builder =
-        NettyServerBuilder.forAddress(address)
-            .directExecutor() // no call blocks
-            .maxInboundMessageSize(options.maxRequestBytes() + FRAME_BYTES)
-            .maxInboundMetadataSize(METADATA_BYTES_MAX)
-            .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION_MAX)
-            .handshakeTimeout(HANDSHAKE.toMillis(), TimeUnit.MILLISECONDS)
-            .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
-            .keepAliveTimeout(KEEPALIVE_ANSWER.toMillis(), TimeUnit.MILLISECONDS)
-            .permitKeepAliveTime(PINGS_LEAST_APART.toMillis(), TimeUnit.MILLISECONDS)
-            .permitKeepAliveWithoutCalls(true)
-            .intercept(new CallMemory(useCases.answers(), sockets, UnaryResponder::error))
-            .addStreamTracerFactory(requests)
-            .intercept(requests)
-            .intercept(routes)
-            .intercept(streams)
-            .intercept(new AuthInterceptor(useCases.entrance()))
-            // The last interceptor is called first.
-            .intercept(new MetricsInterceptor(observer, useCases.slow(), MethodRules::isLasting));
-    for (BindableService service : services(options, useCases, scans, routes, health)) {
-      builder.addService(MalformedRequestGuard.of(service));
-    }
-    secure(builder, options.tls());
-    sockets.addTo(builder);
-    GrpcEndpoint endpoint =
-        new GrpcEndpoint(builder.build(), sockets, useCases, health, streams, routes);
+    GrpcServer.Api api =
+        new GrpcServer.Api(
+            "raftkv-grpc",
+            MethodRules.TABLE,
+            UnaryResponder::error,
+            services(options, useCases, scans, routes, health),
+            List.of(routes, streams, new AuthInterceptor(useCases.entrance())),
+            (builder, _) -> configure(builder, options));
+    GrpcServer server = new GrpcServer(api, options, useCases, observer);
+    GrpcEndpoint endpoint = new GrpcEndpoint(server, useCases, health, streams, routes);
     endpoint.look();
-    try {
-      endpoint.server.start();
-    } catch (IOException e) {
-      sockets.close();
-      Throwable cause = e.getCause() == null ? e : e.getCause(); // its message is just the reason
-      throw new IOException(
-          "cannot listen on " + options.host() + ":" + options.port() + ": " + cause.getMessage(),
-          e);
-    }
+    server.start();
     return endpoint;
   }
 
@@ -159,7 +112,11 @@ public final class GrpcEndpoint {
         io.grpc.protobuf.services.ProtoReflectionService.newInstance());
   }
 
-  private static void secure(NettyServerBuilder builder, @Nullable ServerTls tls) {
+  private static void configure(NettyServerBuilder builder, GrpcOptions options) {
+    builder
+        .maxInboundMessageSize(options.maxRequestBytes() + FRAME_BYTES)
+        .handshakeTimeout(HANDSHAKE.toMillis(), TimeUnit.MILLISECONDS);
+    ServerTls tls = options.tls();
     if (tls != null && tls.allowsPlain()) {
       builder.protocolNegotiator(
           new GrpcTlsDetection(
@@ -170,35 +127,14 @@ public final class GrpcEndpoint {
     }
   }
 
-  /**
-   * Returns the address to listen on.
-   *
-   * @throws IOException if the host name is not known
-   */
-  public static InetSocketAddress address(GrpcOptions options) throws IOException {
-    if (options.host().isEmpty()) {
-      return new InetSocketAddress(options.port());
-    }
-    InetSocketAddress address = new InetSocketAddress(options.host(), options.port());
-    if (address.isUnresolved()) {
-      throw new IOException(
-          "cannot listen on "
-              + options.host()
-              + ":"
-              + options.port()
-              + ": the host name is not known");
-    }
-    return address;
-  }
-
   /** Returns the limit of connections, which also counts the open ones. */
   public ConnectionLimit connections() {
-    return sockets.limit();
+    return server.connections();
   }
 
   /** Returns the listening address. */
   public InetSocketAddress address() {
-    return (InetSocketAddress) server.getListenSockets().getFirst();
+    return server.address();
   }
 
   /** Updates the health service with the node's current state. Called regularly. */
@@ -225,13 +161,12 @@ public final class GrpcEndpoint {
       draining = true;
       tellServed(false); // liveness stays, since a stop needs no restart
     }
-    server.shutdown();
+    server.drain();
   }
 
   /** Closes the port and all connections at once, as the end of the process would. */
   public void abort() {
-    sockets.disconnectAll();
-    server.shutdownNow();
+    server.abort();
   }
 
   /**
@@ -244,12 +179,6 @@ public final class GrpcEndpoint {
   public boolean stop(Duration grace) throws InterruptedException {
     drain();
     streams.end();
-    boolean ended = server.awaitTermination(grace.toMillis(), TimeUnit.MILLISECONDS);
-    if (!ended) {
-      server.shutdownNow();
-      var _ = server.awaitTermination(1, TimeUnit.SECONDS);
-    }
-    sockets.close();
-    return ended;
+    return server.stop(grace);
   }
 }

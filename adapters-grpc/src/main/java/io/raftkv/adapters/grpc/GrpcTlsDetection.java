@@ -6,10 +6,8 @@ import io.grpc.netty.shaded.io.grpc.netty.InternalProtocolNegotiator.ProtocolNeg
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
-import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Finds out by a connection's first byte whether the client speaks TLS, for a port of {@link
@@ -22,9 +20,6 @@ public record GrpcTlsDetection(ProtocolNegotiator tls, ProtocolNegotiator plain)
     implements ProtocolNegotiator {
   /** The type of a connection's first TLS record. No version of HTTP begins with this byte. */
   private static final byte HANDSHAKE = 22;
-
-  /** The time after which a connection without any byte is closed. */
-  private static final long SILENCE_SECONDS = 10;
 
   @Override
   public AsciiString scheme() {
@@ -42,22 +37,11 @@ public record GrpcTlsDetection(ProtocolNegotiator tls, ProtocolNegotiator plain)
     plain.close();
   }
 
-  private final class FirstByte extends ByteToMessageDecoder {
+  private final class FirstByte extends FirstBytesDecoder {
     private final GrpcHttp2ConnectionHandler grpc;
 
     FirstByte(GrpcHttp2ConnectionHandler grpc) {
       this.grpc = grpc;
-    }
-
-    @Override
-    public void handlerAdded(ChannelHandlerContext context) {
-      Runnable closeIfSilent =
-          () -> {
-            if (!context.isRemoved()) {
-              var _ = context.close();
-            }
-          };
-      var _ = context.executor().schedule(closeIfSilent, SILENCE_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
@@ -66,10 +50,10 @@ public record GrpcTlsDetection(ProtocolNegotiator tls, ProtocolNegotiator plain)
       if (!isTls) {
         context.channel().attr(ConnectionLimiter.PLACE).get().markPlain();
       }
-      context.pipeline().addAfter(context.name(), null, (isTls ? tls : plain).newHandler(grpc));
-      // gRPC's handlers begin with this event. The first one came before they were there.
-      context.fireUserEventTriggered(InternalProtocolNegotiationEvent.getDefault());
-      context.pipeline().remove(this); // which passes the bytes on
+      handOver(
+          context,
+          (isTls ? tls : plain).newHandler(grpc),
+          InternalProtocolNegotiationEvent.getDefault());
     }
   }
 }

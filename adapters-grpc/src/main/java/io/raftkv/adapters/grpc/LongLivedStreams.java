@@ -29,7 +29,7 @@ final class LongLivedStreams implements ServerInterceptor {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
     if (method.getType() == MethodDescriptor.MethodType.UNARY
         || !(MethodRules.isPublic(method.getServiceName())
-            || MethodRules.isConversation(method.getFullMethodName()))) {
+            || MethodRules.TABLE.isRequestStream(method.getFullMethodName()))) {
       return next.startCall(call, headers);
     }
     EndableCall<Q, R> stream = new EndableCall<>(call);

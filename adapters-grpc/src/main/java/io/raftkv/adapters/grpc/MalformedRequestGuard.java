@@ -23,7 +23,7 @@ import java.util.List;
  * no interceptor can catch the exception. It would report an error of the server, and log a stack
  * trace for each such request.
  */
-public final class MalformedRequestGuard {
+final class MalformedRequestGuard {
   private static final Problem UNREADABLE =
       Problems.invalid(
           "invalid_request",
@@ -36,7 +36,7 @@ public final class MalformedRequestGuard {
   private MalformedRequestGuard() {}
 
   /** Returns the service with this protection for all of its methods. */
-  public static ServerServiceDefinition of(BindableService service) {
+  static ServerServiceDefinition of(BindableService service) {
     ServerServiceDefinition bound = service.bindService();
     List<ServerMethodDefinition<?, ?>> methods = new ArrayList<>();
     bound.getMethods().forEach(method -> methods.add(guarded(method)));

@@ -1,6 +1,5 @@
 package io.raftkv.adapters.grpc;
 
-import io.grpc.MethodDescriptor;
 import io.raftkv.domain.access.Action;
 import io.raftkv.protocol.kvstore.KVStoreGrpc;
 import io.raftkv.protocol.v1.AccessGrpc;
@@ -9,12 +8,10 @@ import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.LeaderElectionGrpc;
 import io.raftkv.protocol.v1.LeaseGrpc;
 import io.raftkv.protocol.v1.LockGrpc;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The action that each method needs. Methods that are missing here are refused. */
+/** The table of the methods on the gRPC port. Methods that are missing here are refused. */
 final class MethodRules {
   private static final Set<String> PUBLIC_SERVICES =
       Set.of(
@@ -22,35 +19,28 @@ final class MethodRules {
           "grpc.reflection.v1.ServerReflection",
           "grpc.reflection.v1alpha.ServerReflection");
 
-  /** Methods that copy the whole state, delete many keys, or wait for other clients. */
-  private static final Set<String> LASTING =
-      Set.of(
-          ClusterGrpc.getAddMemberMethod().getFullMethodName(),
-          ClusterGrpc.getTakeSnapshotMethod().getFullMethodName(),
-          KVGrpc.getDeleteRangeMethod().getFullMethodName(),
-          LockGrpc.getLockMethod().getFullMethodName(),
-          LeaderElectionGrpc.getCampaignMethod().getFullMethodName(),
-          LeaderElectionGrpc.getGetLeaderMethod().getFullMethodName());
-
-  /** Methods with many messages, whose handlers check the caller again at each message. */
-  private static final Set<String> CONVERSATIONS =
-      Set.of(LeaseGrpc.getKeepAliveMethod().getFullMethodName());
-
-  private static final Map<String, Action> ACTIONS = actions();
+  static final MethodTable TABLE = table();
 
   private MethodRules() {}
 
-  private static Map<String, Action> actions() {
-    Map<String, Action> actions = new HashMap<>();
-    keys(actions);
-    cluster(actions);
-    access(actions);
-    return Map.copyOf(actions);
+  private static MethodTable table() {
+    MethodTable.Builder table = new MethodTable.Builder(AccessGrpc.getLoginMethod());
+    keys(table);
+    cluster(table);
+    access(table);
+    // These copy the whole state, delete many keys, or wait for other clients.
+    table.longLived(
+        ClusterGrpc.getAddMemberMethod(),
+        ClusterGrpc.getTakeSnapshotMethod(),
+        KVGrpc.getDeleteRangeMethod(),
+        LockGrpc.getLockMethod(),
+        LeaderElectionGrpc.getCampaignMethod(),
+        LeaderElectionGrpc.getGetLeaderMethod());
+    return table.build();
   }
 
-  private static void keys(Map<String, Action> actions) {
-    put(
-        actions,
+  private static void keys(MethodTable.Builder table) {
+    table.require(
         Action.READ_KEYS,
         KVStoreGrpc.getGetMethod(),
         KVStoreGrpc.getListMethod(),
@@ -66,8 +56,7 @@ final class MethodRules {
         LockGrpc.getGetQueueMethod(),
         LeaderElectionGrpc.getGetLeaderMethod(),
         LeaderElectionGrpc.getObserveMethod());
-    put(
-        actions,
+    table.require(
         Action.WRITE_KEYS,
         KVStoreGrpc.getPutMethod(),
         KVStoreGrpc.getDeleteMethod(),
@@ -87,13 +76,12 @@ final class MethodRules {
         LeaderElectionGrpc.getCampaignMethod(),
         LeaderElectionGrpc.getProclaimMethod(),
         LeaderElectionGrpc.getResignMethod());
-    CONVERSATIONS.forEach(method -> actions.put(method, Action.WRITE_KEYS));
-    put(actions, Action.COMPACT, KVGrpc.getCompactMethod());
+    table.requireAtEachMessage(Action.WRITE_KEYS, LeaseGrpc.getKeepAliveMethod());
+    table.require(Action.COMPACT, KVGrpc.getCompactMethod());
   }
 
-  private static void cluster(Map<String, Action> actions) {
-    put(
-        actions,
+  private static void cluster(MethodTable.Builder table) {
+    table.require(
         Action.READ_STATUS,
         KVStoreGrpc.getGetStatsMethod(),
         KVStoreGrpc.getGetLeaderMethod(),
@@ -102,20 +90,18 @@ final class MethodRules {
         ClusterGrpc.getStatusMethod(),
         ClusterGrpc.getListMembersMethod(),
         ClusterGrpc.getListElectionsMethod());
-    put(
-        actions,
+    table.require(
         Action.MANAGE_CLUSTER,
         KVStoreGrpc.getStepdownMethod(),
         KVStoreGrpc.getTransferLeadershipMethod(),
         ClusterGrpc.getAddMemberMethod(),
         ClusterGrpc.getRemoveMemberMethod(),
         ClusterGrpc.getTransferLeadershipMethod());
-    put(actions, Action.COPY_STATE, ClusterGrpc.getTakeSnapshotMethod());
+    table.require(Action.COPY_STATE, ClusterGrpc.getTakeSnapshotMethod());
   }
 
-  private static void access(Map<String, Action> actions) {
-    put(
-        actions,
+  private static void access(MethodTable.Builder table) {
+    table.require(
         Action.OWN_ACCOUNT,
         AccessGrpc.getRefreshTokenMethod(),
         AccessGrpc.getLogoutMethod(),
@@ -125,8 +111,7 @@ final class MethodRules {
         AccessGrpc.getGetApiKeyMethod(),
         AccessGrpc.getAddApiKeyMethod(),
         AccessGrpc.getRemoveApiKeyMethod());
-    put(
-        actions,
+    table.require(
         Action.MANAGE_ACCESS,
         AccessGrpc.getListUsersMethod(),
         AccessGrpc.getGetUserMethod(),
@@ -138,39 +123,8 @@ final class MethodRules {
         AccessGrpc.getSetUserPasswordMethod());
   }
 
-  private static void put(
-      Map<String, Action> actions, Action action, MethodDescriptor<?, ?>... methods) {
-    for (MethodDescriptor<?, ?> method : methods) {
-      if (!method.getType().clientSendsOneMessage()) {
-        throw new IllegalArgumentException(
-            method + ": a caller is judged once its one message is there, not at each of many");
-      }
-      actions.put(method.getFullMethodName(), action);
-    }
-  }
-
   /** Returns whether the service is open to everybody, as health and reflection are. */
   static boolean isPublic(@Nullable String service) {
     return service != null && PUBLIC_SERVICES.contains(service);
-  }
-
-  /** Returns whether the method is for callers without credentials. */
-  static boolean needsNoCredentials(String fullMethod) {
-    return fullMethod.equals(AccessGrpc.getLoginMethod().getFullMethodName());
-  }
-
-  /** Returns whether the method's handler checks the caller itself, at each message. */
-  static boolean isConversation(String fullMethod) {
-    return CONVERSATIONS.contains(fullMethod);
-  }
-
-  /** Returns whether the method's calls may take long without being slow. */
-  static boolean isLasting(String fullMethod) {
-    return LASTING.contains(fullMethod);
-  }
-
-  /** Returns the action of a method, or null if the method is unknown. */
-  static @Nullable Action action(String fullMethod) {
-    return ACTIONS.get(fullMethod);
   }
 }

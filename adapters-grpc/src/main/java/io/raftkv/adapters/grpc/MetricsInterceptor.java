@@ -48,7 +48,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
    * @param lasting whether the calls of a method, given by its full name, may take long without
    *     being slow. Streams always may
    */
-  public MetricsInterceptor(GrpcObserver observer, SlowRequests slow, Predicate<String> lasting) {
+  MetricsInterceptor(GrpcObserver observer, SlowRequests slow, Predicate<String> lasting) {
     this.lasting = lasting;
     this.observer = observer;
     this.slow = slow;
@@ -59,7 +59,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     RequestTrace trace =
         // Several traceparent headers contradict each other, so none of them counts.
-        ids.choose(headers.get(REQUEST_ID_HEADER), AuthInterceptor.single(headers, TRACEPARENT));
+        ids.choose(headers.get(REQUEST_ID_HEADER), CallAdmission.single(headers, TRACEPARENT));
     Ending ending = new Ending(call, trace);
     ServerCall<Q, R> metered =
         new SimpleForwardingServerCall<>(call) {

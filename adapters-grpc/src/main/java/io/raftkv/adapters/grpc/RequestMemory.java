@@ -44,7 +44,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
    * @param isLasting selects the methods that may wait for long, by their full names
    * @param errors translates the problem of a refused call
    */
-  public RequestMemory(
+  RequestMemory(
       ByteBudget budget,
       Duration readTimeout,
       Predicate<String> isLasting,

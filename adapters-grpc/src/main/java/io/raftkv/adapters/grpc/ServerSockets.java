@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  * transport are the same as gRPC's defaults. They are set here because gRPC gives access to the
  * socket only if both are set.
  */
-public final class ServerSockets {
+final class ServerSockets {
   private static final boolean EPOLL = Epoll.isAvailable();
   private static final int BY_CORES = 0;
   private static final long QUIET_MILLIS = 0;
@@ -41,7 +41,7 @@ public final class ServerSockets {
    *
    * @param name the beginning of the names of its threads
    */
-  public ServerSockets(String name, int maxConnections) {
+  ServerSockets(String name, int maxConnections) {
     limit = new ConnectionLimit(maxConnections, 0, System::nanoTime);
     accepting = threads(name + "-accept", 1);
     serving = threads(name, BY_CORES);
@@ -54,7 +54,7 @@ public final class ServerSockets {
   }
 
   /** Makes the server use this socket and these threads. */
-  public void addTo(NettyServerBuilder builder) {
+  void addTo(NettyServerBuilder builder) {
     builder
         .channelFactory(this::listening)
         .bossEventLoopGroup(accepting)
@@ -86,17 +86,17 @@ public final class ServerSockets {
   }
 
   /** Closes all connections at once, and drops what was not sent. */
-  public void disconnectAll() {
+  void disconnectAll() {
     open.forEach(ServerSockets::disconnect);
   }
 
   /** Returns the limit of connections, which also counts the open ones. */
-  public ConnectionLimit limit() {
+  ConnectionLimit limit() {
     return limit;
   }
 
   /** Ends the threads, after their connections were closed. Does not block. */
-  public void close() {
+  void close() {
     var _ = accepting.shutdownGracefully(QUIET_MILLIS, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
     var _ = serving.shutdownGracefully(QUIET_MILLIS, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
   }

@@ -150,7 +150,8 @@ final class AuthInterceptorTest {
   @ParameterizedTest
   @MethodSource("methods")
   void callsWithoutCredentialsAreRefused(MethodDescriptor<?, ?> method) {
-    assertNotNull(MethodRules.action(method.getFullMethodName()), "MethodRules lacks the method");
+    assertNotNull(
+        MethodRules.TABLE.action(method.getFullMethodName()), "MethodRules lacks the method");
     assertEquals("UNAUTHENTICATED unauthenticated", call(served.channel, method));
   }
 
@@ -160,7 +161,8 @@ final class AuthInterceptorTest {
     String token = token("reader", Role.READ, Scope.ALL);
     String ended = call(by("authorization", "Bearer " + token), method);
     boolean reads =
-        Objects.requireNonNull(MethodRules.action(method.getFullMethodName())).least() == Role.READ;
+        Objects.requireNonNull(MethodRules.TABLE.action(method.getFullMethodName())).least()
+            == Role.READ;
     if (reads) {
       assertTrue(ended.startsWith("OK") || ended.startsWith("INVALID_ARGUMENT"), ended);
     } else {

@@ -9,6 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.raftkv.adapters.grpc.CallAdmission;
 import io.raftkv.adapters.grpc.CallOrigin;
 import io.raftkv.adapters.grpc.DeferredListener;
 import io.raftkv.adapters.grpc.MetricsInterceptor;
@@ -16,16 +17,12 @@ import io.raftkv.application.api.Cluster;
 import io.raftkv.application.api.Credentials;
 import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.edge.Admission;
 import io.raftkv.application.edge.AdmissionControl;
-import io.raftkv.application.edge.CertificateName;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.domain.access.Action;
 import io.raftkv.protocol.etcd.ClusterGrpc;
 import java.util.Objects;
 import java.util.Optional;
-import javax.net.ssl.SSLSession;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Passes calls through the {@link AdmissionControl}. The caller must be known before the message is
@@ -34,13 +31,9 @@ import org.jspecify.annotations.Nullable;
  * headers would go back otherwise. Thread-safe.
  */
 final class EtcdAuthInterceptor implements ServerInterceptor {
-  /** The token, as clients send it over gRPC. */
+  /** The token, as clients send it over gRPC. Over HTTP they use {@code authorization}. */
   private static final Metadata.Key<String> TOKEN = text("token");
 
-  /** The token, as clients send it over HTTP. */
-  private static final Metadata.Key<String> AUTHORIZATION = text("authorization");
-
-  private static final Metadata.Key<String> API_KEY = text("x-api-key");
   private static final Metadata.Key<String> NEEDS_LEADER = text("hasleader");
 
   private final AdmissionControl entrance;
@@ -101,9 +94,11 @@ final class EtcdAuthInterceptor implements ServerInterceptor {
     MethodDescriptor<Q, R> method = call.getMethodDescriptor();
     String name = method.getFullMethodName();
     CallOrigin origin = CallOrigin.of(call, headers, MetricsInterceptor.TRACE.get());
-    boolean open = EtcdMethodRules.isOpen(name);
+    boolean open = EtcdMethodRules.TABLE.isOpen(name);
     Action action =
-        open ? Action.OWN_ACCOUNT : Objects.requireNonNull(EtcdMethodRules.action(name), name);
+        open
+            ? Action.OWN_ACCOUNT
+            : Objects.requireNonNull(EtcdMethodRules.TABLE.action(name), name);
     CallContext visit =
         new CallContext(
             entrance, credentials(call, headers), origin, action, name, needsLeader, null);
@@ -114,26 +109,12 @@ final class EtcdAuthInterceptor implements ServerInterceptor {
           : refuse(call, EtcdErrors.TOO_MANY_REQUESTS);
     }
     return method.getType().clientSendsOneMessage()
-        ? enter(visit.identify(), visit, call, headers, next)
+        ? CallAdmission.whenDecided(
+            visit.identify(),
+            call,
+            granted -> start(visit.with(granted), call, headers, next),
+            why -> refuse(call, visit.fault(why)))
         : start(visit, call, headers, next);
-  }
-
-  private static <Q, R> ServerCall.Listener<Q> enter(
-      Admission admission,
-      CallContext visit,
-      ServerCall<Q, R> call,
-      Metadata headers,
-      ServerCallHandler<Q, R> next) {
-    return switch (admission) {
-      case Admission.Granted granted -> start(visit.with(granted), call, headers, next);
-      case Admission.Refused(Problem why) -> refuse(call, visit.fault(why));
-      case Admission.Later(var reply, var answer) -> {
-        DeferredListener<Q> deferred = new DeferredListener<>(call);
-        deferred.handOver(
-            reply, settled -> enter(answer.apply(settled), visit, call, headers, next));
-        yield deferred;
-      }
-    };
   }
 
   private static <Q, R> ServerCall.Listener<Q> start(
@@ -147,20 +128,20 @@ final class EtcdAuthInterceptor implements ServerInterceptor {
   }
 
   private static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Status why) {
-    call.close(why, new Metadata());
-    return new ServerCall.Listener<>() {};
+    return CallAdmission.refuse(call, why, new Metadata());
   }
 
+  /** Returns the first kind of credentials that the call has. A header's last value counts. */
   private static Credentials credentials(ServerCall<?, ?> call, Metadata headers) {
-    String apiKey = headers.get(API_KEY);
+    String apiKey = headers.get(CallAdmission.API_KEY);
     if (apiKey != null) {
       return new Credentials.ApiKey(apiKey);
     }
     String token = headers.get(TOKEN);
     if (token == null) {
-      token = headers.get(AUTHORIZATION);
+      token = headers.get(CallAdmission.AUTHORIZATION);
     }
-    return token == null ? certificate(call) : credentials(token);
+    return token == null ? CallAdmission.certificate(call) : credentials(token);
   }
 
   /** Returns the credentials in a header, which may begin with {@code Bearer} or not. */
@@ -168,11 +149,5 @@ final class EtcdAuthInterceptor implements ServerInterceptor {
     String start = Credentials.BEARER_START;
     return Credentials.authorization(
         text.regionMatches(true, 0, start, 0, start.length()) ? text : start + text);
-  }
-
-  private static Credentials certificate(ServerCall<?, ?> call) {
-    @Nullable SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    String name = session == null ? null : CertificateName.of(session);
-    return name == null ? Credentials.NONE : new Credentials.Certificate(name);
   }
 }

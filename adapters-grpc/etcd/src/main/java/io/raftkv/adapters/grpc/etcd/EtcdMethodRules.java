@@ -1,6 +1,6 @@
 package io.raftkv.adapters.grpc.etcd;
 
-import io.grpc.MethodDescriptor;
+import io.raftkv.adapters.grpc.MethodTable;
 import io.raftkv.domain.access.Action;
 import io.raftkv.protocol.etcd.AuthGrpc;
 import io.raftkv.protocol.etcd.ClusterGrpc;
@@ -10,27 +10,10 @@ import io.raftkv.protocol.etcd.LeaseGrpc;
 import io.raftkv.protocol.etcd.LockGrpc;
 import io.raftkv.protocol.etcd.MaintenanceGrpc;
 import io.raftkv.protocol.etcd.WatchGrpc;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
-/** The action that each method needs. Methods that are missing here are refused. */
+/** The table of the methods of etcd's API. Methods that are missing here are refused. */
 final class EtcdMethodRules {
-  /** The method by which clients get credentials. */
-  private static final Set<String> OPEN =
-      Set.of(AuthGrpc.getAuthenticateMethod().getFullMethodName());
-
-  /** Methods that wait for others, or take longer with more data. */
-  private static final Set<String> LASTING =
-      Set.of(
-          LockGrpc.getLockMethod().getFullMethodName(),
-          ElectionGrpc.getCampaignMethod().getFullMethodName(),
-          KVGrpc.getRangeStreamMethod().getFullMethodName(),
-          KVGrpc.getDeleteRangeMethod().getFullMethodName(),
-          MaintenanceGrpc.getDefragmentMethod().getFullMethodName(),
-          MaintenanceGrpc.getHashMethod().getFullMethodName(),
-          MaintenanceGrpc.getHashKVMethod().getFullMethodName());
 
   /** Methods that read all keys which the caller sees, and nothing else. */
   private static final Set<String> COPYING =
@@ -39,55 +22,60 @@ final class EtcdMethodRules {
           MaintenanceGrpc.getHashMethod().getFullMethodName(),
           MaintenanceGrpc.getHashKVMethod().getFullMethodName());
 
-  private static final Map<String, Action> ACTIONS = actions();
+  static final MethodTable TABLE = table();
 
   private EtcdMethodRules() {}
 
-  private static Map<String, Action> actions() {
-    Map<String, Action> actions = new HashMap<>();
-    keys(actions);
-    cluster(actions);
-    access(actions);
-    return Map.copyOf(actions);
+  private static MethodTable table() {
+    MethodTable.Builder table = new MethodTable.Builder(AuthGrpc.getAuthenticateMethod());
+    keys(table);
+    cluster(table);
+    access(table);
+    // These wait for others, or take longer with more data.
+    table.longLived(
+        LockGrpc.getLockMethod(),
+        ElectionGrpc.getCampaignMethod(),
+        KVGrpc.getRangeStreamMethod(),
+        KVGrpc.getDeleteRangeMethod(),
+        MaintenanceGrpc.getDefragmentMethod(),
+        MaintenanceGrpc.getHashMethod(),
+        MaintenanceGrpc.getHashKVMethod());
+    return table.build();
   }
 
-  private static void keys(Map<String, Action> actions) {
-    put(
-        actions,
+  private static void keys(MethodTable.Builder table) {
+    table.require(
         Action.READ_KEYS,
         KVGrpc.getRangeMethod(),
         KVGrpc.getTxnMethod(), // which may only read; the store judges its writes
         KVGrpc.getRangeStreamMethod(),
-        WatchGrpc.getWatchMethod(),
         LeaseGrpc.getLeaseTimeToLiveMethod(),
         LeaseGrpc.getLeaseLeasesMethod(),
         ElectionGrpc.getLeaderMethod(),
         ElectionGrpc.getObserveMethod());
-    put(
-        actions,
+    table.require(
         Action.WRITE_KEYS,
         KVGrpc.getPutMethod(),
         KVGrpc.getDeleteRangeMethod(),
         LeaseGrpc.getLeaseGrantMethod(),
         LeaseGrpc.getLeaseRevokeMethod(),
-        LeaseGrpc.getLeaseKeepAliveMethod(),
         LockGrpc.getLockMethod(),
         LockGrpc.getUnlockMethod(),
         ElectionGrpc.getCampaignMethod(),
         ElectionGrpc.getProclaimMethod(),
         ElectionGrpc.getResignMethod());
-    put(actions, Action.COMPACT, KVGrpc.getCompactMethod());
+    table.requireAtEachMessage(Action.READ_KEYS, WatchGrpc.getWatchMethod());
+    table.requireAtEachMessage(Action.WRITE_KEYS, LeaseGrpc.getLeaseKeepAliveMethod());
+    table.require(Action.COMPACT, KVGrpc.getCompactMethod());
   }
 
-  private static void cluster(Map<String, Action> actions) {
-    put(
-        actions,
+  private static void cluster(MethodTable.Builder table) {
+    table.require(
         Action.READ_STATUS,
         MaintenanceGrpc.getStatusMethod(),
         MaintenanceGrpc.getAlarmMethod(),
         ClusterGrpc.getMemberListMethod());
-    put(
-        actions,
+    table.require(
         Action.MANAGE_CLUSTER,
         MaintenanceGrpc.getMoveLeaderMethod(),
         MaintenanceGrpc.getDowngradeMethod(),
@@ -95,8 +83,7 @@ final class EtcdMethodRules {
         ClusterGrpc.getMemberRemoveMethod(),
         ClusterGrpc.getMemberUpdateMethod(),
         ClusterGrpc.getMemberPromoteMethod());
-    put(
-        actions,
+    table.require(
         Action.COPY_STATE,
         MaintenanceGrpc.getSnapshotMethod(),
         MaintenanceGrpc.getDefragmentMethod(),
@@ -104,9 +91,8 @@ final class EtcdMethodRules {
         MaintenanceGrpc.getHashKVMethod());
   }
 
-  private static void access(Map<String, Action> actions) {
-    put(
-        actions,
+  private static void access(MethodTable.Builder table) {
+    table.require(
         Action.MANAGE_ACCESS,
         AuthGrpc.getAuthEnableMethod(),
         AuthGrpc.getAuthStatusMethod(),
@@ -123,33 +109,11 @@ final class EtcdMethodRules {
         AuthGrpc.getRoleGrantPermissionMethod(),
         AuthGrpc.getRoleRevokePermissionMethod());
     // Users may look at themselves and at their roles.
-    put(actions, Action.OWN_ACCOUNT, AuthGrpc.getUserGetMethod(), AuthGrpc.getRoleGetMethod());
-  }
-
-  private static void put(
-      Map<String, Action> actions, Action action, MethodDescriptor<?, ?>... methods) {
-    for (MethodDescriptor<?, ?> method : methods) {
-      actions.put(method.getFullMethodName(), action);
-    }
-  }
-
-  /** Returns whether the method is for callers without credentials. */
-  static boolean isOpen(String fullMethod) {
-    return OPEN.contains(fullMethod);
-  }
-
-  /** Returns whether the method's calls may take long without being slow. */
-  static boolean isLasting(String fullMethod) {
-    return LASTING.contains(fullMethod);
+    table.require(Action.OWN_ACCOUNT, AuthGrpc.getUserGetMethod(), AuthGrpc.getRoleGetMethod());
   }
 
   /** Returns whether the method copies or hashes the keys that the caller sees. */
   static boolean isCopying(String fullMethod) {
     return COPYING.contains(fullMethod);
-  }
-
-  /** Returns the action of a method, or null if the method is unknown. */
-  static @Nullable Action action(String fullMethod) {
-    return ACTIONS.get(fullMethod);
   }
 }

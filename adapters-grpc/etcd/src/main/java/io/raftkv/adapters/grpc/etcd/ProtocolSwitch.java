@@ -10,11 +10,10 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandler;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
-import io.grpc.netty.shaded.io.netty.handler.codec.ByteToMessageDecoder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
-import java.time.Duration;
+import io.raftkv.adapters.grpc.FirstBytesDecoder;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -28,9 +27,6 @@ import org.jspecify.annotations.Nullable;
  * changes them does not compile.
  */
 final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotiator {
-  /** The time for a TLS handshake and the first bytes. */
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
-
   /** The beginning of each HTTP/2 connection. No method of HTTP/1.1 has this name. */
   private static final byte[] HTTP_2 = {'P', 'R', 'I'};
 
@@ -63,7 +59,7 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
     // There is nothing to close.
   }
 
-  private final class FirstBytes extends ByteToMessageDecoder {
+  private final class FirstBytes extends FirstBytesDecoder {
     private final GrpcHttp2ConnectionHandler grpc;
 
     FirstBytes(GrpcHttp2ConnectionHandler grpc) {
@@ -74,20 +70,10 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
     public void handlerAdded(ChannelHandlerContext context) {
       if (tls != null) {
         SslHandler handler = tls.newHandler(context.alloc());
-        handler.setHandshakeTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+        handler.setHandshakeTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         context.pipeline().addBefore(context.name(), null, handler);
       }
-      var _ =
-          context
-              .executor()
-              .schedule(
-                  () -> {
-                    if (!context.isRemoved()) {
-                      var _ = context.close();
-                    }
-                  },
-                  PATIENCE.toMillis(),
-                  TimeUnit.MILLISECONDS);
+      super.handlerAdded(context);
     }
 
     @Override
@@ -109,17 +95,16 @@ final class ProtocolSwitch implements InternalProtocolNegotiator.ProtocolNegotia
           InternalProtocolNegotiators.waitUntilActiveHandler(
               InternalProtocolNegotiators.grpcNegotiationHandler(grpc),
               grpc.getNegotiationLogger());
-      ChannelPipeline pipeline = context.pipeline();
-      pipeline.addAfter(context.name(), null, next);
       Attributes.Builder attributes = Attributes.newBuilder();
-      SslHandler secured = pipeline.get(SslHandler.class);
+      SslHandler secured = context.pipeline().get(SslHandler.class);
       if (secured != null) {
         attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, secured.engine().getSession());
       }
-      context.fireUserEventTriggered(
+      handOver(
+          context,
+          next,
           InternalProtocolNegotiationEvent.withAttributes(
               InternalProtocolNegotiationEvent.getDefault(), attributes.build()));
-      pipeline.remove(this); // which passes the bytes on
     }
 
     private void speakHttp1(ChannelHandlerContext context) {

@@ -86,6 +86,26 @@ final class AuthTest {
     }
   }
 
+  /** RaftKV's own gRPC API refuses a repeated header instead. */
+  @Test
+  void theLastOfSeveralApiKeysCounts() {
+    assertEquals(0, rangeWithApiKeys("wrong", AccessUseCases.ADMIN_KEY));
+    assertEquals(
+        "UNAUTHENTICATED etcdserver: invalid auth token",
+        fault(() -> rangeWithApiKeys(AccessUseCases.ADMIN_KEY, "wrong")));
+  }
+
+  private long rangeWithApiKeys(String... keys) {
+    Metadata headers = new Metadata();
+    for (String key : keys) {
+      headers.put(Metadata.Key.of("x-api-key", Metadata.ASCII_STRING_MARSHALLER), key);
+    }
+    return KVGrpc.newBlockingStub(served.channel)
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))
+        .range(RangeRequest.newBuilder().setKey(bytes("missing")).build())
+        .getCount();
+  }
+
   @Test
   void aRoleAllowsWhatItsPermissionsSay() {
     AuthGrpc.AuthBlockingStub admin =

@@ -69,7 +69,8 @@ final class ServicesTest {
             ElectionGrpc.getServiceDescriptor())) {
       for (MethodDescriptor<?, ?> method : service.getMethods()) {
         String name = method.getFullMethodName();
-        assertTrue(EtcdMethodRules.isOpen(name) || EtcdMethodRules.action(name) != null, name);
+        assertTrue(
+            EtcdMethodRules.TABLE.isOpen(name) || EtcdMethodRules.TABLE.action(name) != null, name);
       }
     }
   }
