@@ -140,7 +140,7 @@ final class DumpCommand implements Callable<Integer> {
 
   private Dump.Result dump(Dump.Range range, DataKeys keys, Writer out, Progress progress)
       throws IOException {
-    DumpSink sink = json ? new JsonRecords(out, values) : new TextRecords(out, values);
+    DumpSink sink = new DumpPrinter(json ? new JsonFormat(out) : new TextFormat(out), values);
     Path file = place.file;
     return file == null
         ? Dump.ofFolder(dataDir(), keys, range, sink, progress)

@@ -153,7 +153,7 @@ final class RecoverCommand implements Callable<Integer> {
   private static String missing(ShardRecovery.Gap gap) {
     Shard shard = gap.shard();
     return "missing: "
-        + TextRecords.range(gap.range())
+        + ShardText.range(gap.range())
         + (shard == null
             ? ""
             : " of shard " + shard.id() + ", which was on " + ShardText.nodes(shard));

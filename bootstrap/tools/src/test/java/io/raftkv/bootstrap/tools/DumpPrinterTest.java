@@ -94,7 +94,7 @@ final class DumpPrinterTest {
   void printsAsTheGoldenFileSays(boolean json, String name) throws IOException {
     StringWriter out = new StringWriter();
     for (boolean values : List.of(false, true)) {
-      printEverything(json ? new JsonRecords(out, values) : new TextRecords(out, values));
+      printEverything(new DumpPrinter(json ? new JsonFormat(out) : new TextFormat(out), values));
     }
     String printed = out.toString().replace(" \n", " $\n"); // editors drop blanks at a line's end
     Path golden = Path.of("src/test/resources/dump", name);
