@@ -41,7 +41,7 @@ final class ApiKeyCommands {
       try (HttpTransport server = cli.connect()) {
         JsonNode keys = server.call("GET", KEYS, NOTHING).orFail().json();
         if (cli.json()) {
-          cli.print(KeyCommands.fields("api_keys", keys, "count", keys.size()));
+          cli.print(PlainJson.fields("api_keys", keys, "count", keys.size()));
           return;
         }
         TextTable table = new TextTable();
@@ -78,7 +78,7 @@ final class ApiKeyCommands {
     @Option(
         names = "--role",
         required = true,
-        completionCandidates = CompletionCommand.Roles.class,
+        completionCandidates = RoleCandidates.class,
         description = "read, write or admin; not above your own role")
     private String role = "";
 
@@ -105,7 +105,7 @@ final class ApiKeyCommands {
     @Override
     public void run() {
       TimeToLive.check("--expires-in", expiresIn, false);
-      Map<String, Object> fields = KeyCommands.fields("name", name, "role", role);
+      Map<String, Object> fields = PlainJson.fields("name", name, "role", role);
       if (!scopes.isEmpty()) {
         fields.put("scopes", scopes);
       }
@@ -150,7 +150,7 @@ final class ApiKeyCommands {
         var _ = server.call("DELETE", KEYS + "/" + HttpTransport.escaped(id), NOTHING).orFail();
       }
       if (cli.json()) {
-        cli.print(KeyCommands.fields("id", id, "status", "success"));
+        cli.print(PlainJson.fields("id", id, "status", "success"));
       } else {
         cli.out().println("Revoked API key " + id);
       }

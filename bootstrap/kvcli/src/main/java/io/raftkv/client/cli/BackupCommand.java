@@ -44,7 +44,7 @@ final class BackupCommand implements Runnable {
     }
     if (cli.json()) {
       Map<String, Object> fields =
-          KeyCommands.fields(
+          PlainJson.fields(
               "file", file.toString(),
               "size", backup.bytes(),
               "revision", backup.revision(),

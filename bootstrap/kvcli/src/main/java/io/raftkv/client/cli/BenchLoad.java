@@ -89,7 +89,7 @@ final class BenchLoad {
   void fill() {
     String text = new String(value, StandardCharsets.US_ASCII);
     int batch = Math.clamp(BATCH_BYTES / (value.length + 100L), 1, BATCH_KEYS);
-    sendBatches(batch, key -> KeyCommands.fields("op", "put", "key", key, "value", text));
+    sendBatches(batch, key -> PlainJson.fields("op", "put", "key", key, "value", text));
   }
 
   /**
@@ -99,7 +99,7 @@ final class BenchLoad {
    */
   void remove() {
     try {
-      sendBatches(BATCH_KEYS, key -> KeyCommands.fields("op", "delete", "key", key));
+      sendBatches(BATCH_KEYS, key -> PlainJson.fields("op", "delete", "key", key));
     } catch (CliException fault) {
       throw new CliException(
           fault.exitCode(), fault.text() + "; keys may be left below " + plan.prefix());

@@ -26,7 +26,7 @@ final class BenchReport {
 
   /** Returns the fields of the JSON report, with latencies in milliseconds. */
   Map<String, Object> fields() {
-    return KeyCommands.fields(
+    return PlainJson.fields(
         "operations", completed(),
         "seconds", rounded(seconds()),
         "ops_per_second", rounded(completed() / seconds()),
@@ -40,7 +40,7 @@ final class BenchReport {
   }
 
   private static Map<String, Object> latencies(Histogram histogram) {
-    return KeyCommands.fields(
+    return PlainJson.fields(
         "count", histogram.getTotalCount(),
         "p50_ms", millis(histogram, 50),
         "p90_ms", millis(histogram, 90),

@@ -34,7 +34,7 @@ final class CasAndTtlCommands {
       try (KvTransport server = cli.keys()) {
         long version = server.compareAndSwap(key, expected, value);
         if (cli.json()) {
-          cli.print(KeyCommands.fields("key", key, "version", version, "status", "success"));
+          cli.print(PlainJson.fields("key", key, "version", version, "status", "success"));
         } else {
           cli.out().println("Put key '" + cli.shown(key) + "' (version " + version + ")");
         }

@@ -1,5 +1,10 @@
 package io.raftkv.client.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import org.jspecify.annotations.Nullable;
+
 /** A live feed of the changes of a store, over HTTP or gRPC. Not thread-safe. */
 interface ChangeFeed extends AutoCloseable {
   /**
@@ -31,5 +36,15 @@ interface ChangeFeed extends AutoCloseable {
   static CliException compacted(String message, long oldest) {
     return new CompactedException(
         message + (oldest > 0 ? "; the oldest possible start is --start-revision " + oldest : ""));
+  }
+
+  /** Returns the value in a change, or null if the key has been removed. */
+  static byte @Nullable [] value(JsonNode change) {
+    if (change.has("value_base64")) {
+      return Base64.getDecoder().decode(change.path("value_base64").asText());
+    }
+    return change.has("value")
+        ? change.path("value").asText().getBytes(StandardCharsets.UTF_8)
+        : null;
   }
 }

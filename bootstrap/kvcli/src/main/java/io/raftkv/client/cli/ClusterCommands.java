@@ -233,7 +233,7 @@ final class ClusterCommands {
       JsonNode answer =
           node == null
               ? change(cli, "/cluster/leadership/stepdown", Map.of())
-              : change(cli, "/cluster/leadership/transfer", KeyCommands.fields(TARGET, node));
+              : change(cli, "/cluster/leadership/transfer", PlainJson.fields(TARGET, node));
       if (cli.json()) {
         cli.out().println(answer);
       } else {
@@ -273,7 +273,7 @@ final class ClusterCommands {
     @Override
     public void run() {
       JsonNode answer =
-          change(cli, "/cluster/join", KeyCommands.fields(NODE_ID, node, "addr", address));
+          change(cli, "/cluster/join", PlainJson.fields(NODE_ID, node, "addr", address));
       if (cli.json()) {
         cli.out().println(answer);
       } else {
@@ -301,7 +301,7 @@ final class ClusterCommands {
 
     @Override
     public void run() {
-      JsonNode answer = change(cli, "/cluster/remove", KeyCommands.fields(NODE_ID, node));
+      JsonNode answer = change(cli, "/cluster/remove", PlainJson.fields(NODE_ID, node));
       if (cli.json()) {
         cli.out().println(answer);
       } else {

@@ -1,7 +1,5 @@
 package io.raftkv.client.cli;
 
-import java.util.Iterator;
-import java.util.List;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -28,14 +26,6 @@ final class CompletionCommand implements Runnable {
 
   @Parameters(arity = "0..1", paramLabel = "SHELL", description = "bash or zsh; default bash")
   private Shell shell = Shell.bash;
-
-  /** The values of {@code --role}. */
-  static final class Roles implements Iterable<String> {
-    @Override
-    public Iterator<String> iterator() {
-      return List.of("read", "write", "admin").iterator();
-    }
-  }
 
   CompletionCommand(KvCli cli) {
     this.cli = cli;

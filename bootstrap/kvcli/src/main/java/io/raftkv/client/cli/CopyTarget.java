@@ -10,7 +10,9 @@ import org.jspecify.annotations.Nullable;
  * exit code is {@link CliException#UNREACHABLE}, the same call may succeed later. Not thread-safe.
  */
 interface CopyTarget extends AutoCloseable {
-  /** Returns the name of the store for messages. */
+  /**
+   * Returns the name of the store for messages and, in lower case, for a field of {@code --json}.
+   */
   String name();
 
   /** Reads the keys with a prefix, as {@link CopySource#scan} does. */

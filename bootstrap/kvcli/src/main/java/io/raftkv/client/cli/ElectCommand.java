@@ -115,7 +115,7 @@ final class ElectCommand implements Callable<Integer> {
 
   private void print(String state, long token) {
     if (cli.json()) {
-      cli.print(KeyCommands.fields("name", name, "state", state, "token", token));
+      cli.print(PlainJson.fields("name", name, "state", state, "token", token));
     } else {
       cli.out().println(state + " " + name + " with token " + token);
     }
@@ -155,8 +155,8 @@ final class ElectCommand implements Callable<Integer> {
     if (cli.json()) {
       cli.print(
           leader.isMissingNode()
-              ? KeyCommands.fields("name", name, "leader", null)
-              : KeyCommands.fields(
+              ? PlainJson.fields("name", name, "leader", null)
+              : PlainJson.fields(
                   "name", name, "leader", shown, "token", leader.path("token").asLong()));
     } else {
       cli.out()

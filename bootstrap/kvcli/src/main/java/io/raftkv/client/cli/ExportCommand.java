@@ -100,7 +100,7 @@ final class ExportCommand implements Runnable {
     }
     if (cli.json()) {
       cli.print(
-          KeyCommands.fields(
+          PlainJson.fields(
               "file",
               file,
               "count",
@@ -172,7 +172,7 @@ final class ExportCommand implements Runnable {
         revision = data.path("revision").asLong();
         return false; // this event follows the last key
       }
-      byte[] value = WatchCommand.value(data);
+      byte[] value = ChangeFeed.value(data);
       if (value != null) {
         write(data, value);
       }

@@ -94,7 +94,7 @@ final class GetCommand implements Runnable {
   }
 
   private void printJson(String key, KvTransport.Found found, byte[] value) {
-    Map<String, Object> fields = KeyCommands.fields("key", key, "size", value.length);
+    Map<String, Object> fields = PlainJson.fields("key", key, "size", value.length);
     addValue(fields, value);
     if (details) {
       fields.put("version", found.version());

@@ -156,11 +156,11 @@ final class GrpcKeys implements KvTransport {
 
   private static TimeLeft timeLeft(String key, Duration left, String name, Object value) {
     String text = GoDuration.format(left);
-    return new TimeLeft(KeyCommands.fields("key", key, "ttl", text, name, value), text);
+    return new TimeLeft(PlainJson.fields("key", key, "ttl", text, name, value), text);
   }
 
   private static TimeLeft withoutExpiry(String key, String message) {
-    return new TimeLeft(KeyCommands.fields("key", key, "ttl", null, "message", message), null);
+    return new TimeLeft(PlainJson.fields("key", key, "ttl", null, "message", message), null);
   }
 
   @Override

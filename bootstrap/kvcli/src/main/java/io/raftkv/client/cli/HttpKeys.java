@@ -124,7 +124,7 @@ final class HttpKeys implements KvTransport {
 
   @Override
   public long compareAndSwap(String key, long expected, String value) {
-    byte[] body = JsonText.of(KeyCommands.fields("expected_version", expected, "new_value", value));
+    byte[] body = JsonText.of(PlainJson.fields("expected_version", expected, "new_value", value));
     HttpReply answer = server.call("POST", path(key) + "/cas", body);
     if (answer.status() == CONFLICT) {
       throw KvTransport.mismatch(answer.json().path("current_version").asLong());

@@ -228,7 +228,7 @@ final class ImportCommand implements Runnable {
   private void report(String kind, String source, long keys, long deleted) {
     if (cli.json()) {
       Map<String, Object> fields =
-          KeyCommands.fields(kind, source, "count", keys, "dry_run", dryRun, "status", "success");
+          PlainJson.fields(kind, source, "count", keys, "dry_run", dryRun, "status", "success");
       if (delete) {
         fields.put("deleted", deleted);
       }

@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -68,7 +66,7 @@ final class KeyCommands {
         server.put(key, bytes, ttl, lease);
       }
       if (cli.json()) {
-        cli.print(fields("key", key, "size", bytes.length, "status", "success"));
+        cli.print(PlainJson.fields("key", key, "size", bytes.length, "status", "success"));
       } else {
         cli.out().println("Put key '" + cli.shown(key) + "' (" + bytes.length + " bytes)");
       }
@@ -146,7 +144,8 @@ final class KeyCommands {
       }
       if (cli.json()) {
         cli.print(
-            fields("prefix", begin, "deleted", deleted.keys(), "revision", deleted.revision()));
+            PlainJson.fields(
+                "prefix", begin, "deleted", deleted.keys(), "revision", deleted.revision()));
       } else {
         cli.out().println("Deleted " + deleted.keys() + (deleted.keys() == 1 ? " key" : " keys"));
       }
@@ -160,21 +159,12 @@ final class KeyCommands {
         for (String key : keys) {
           server.delete(key);
           if (cli.json()) {
-            cli.print(fields("key", key, "status", "success"));
+            cli.print(PlainJson.fields("key", key, "status", "success"));
           } else {
             cli.out().println("Deleted key '" + cli.shown(key) + "'");
           }
         }
       }
     }
-  }
-
-  /** Returns a map that keeps the order of its arguments, which are names and values in turn. */
-  static Map<String, Object> fields(@Nullable Object... namesAndValues) {
-    Map<String, Object> fields = new LinkedHashMap<>();
-    for (int i = 0; i < namesAndValues.length; i += 2) {
-      fields.put(String.valueOf(namesAndValues[i]), namesAndValues[i + 1]);
-    }
-    return fields;
   }
 }

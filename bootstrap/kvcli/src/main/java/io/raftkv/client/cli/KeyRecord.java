@@ -112,7 +112,7 @@ record KeyRecord(
 
   /** Returns the fields of the JSON line. */
   Map<String, Object> jsonFields() {
-    Map<String, Object> fields = KeyCommands.fields(keyField, key, valueField, value);
+    Map<String, Object> fields = PlainJson.fields(keyField, key, valueField, value);
     if (ttlMillis != null) {
       fields.put("ttl", ttlMillis);
     }

@@ -63,7 +63,7 @@ final class LeaseCommands {
     @Override
     public void run() {
       TimeToLive.check("TTL", ttl, false);
-      JsonNode lease = call(cli, "POST", "/leases", JsonText.of(KeyCommands.fields("ttl", ttl)));
+      JsonNode lease = call(cli, "POST", "/leases", JsonText.of(PlainJson.fields("ttl", ttl)));
       cli.out().println(cli.json() ? lease : lease.path("id").asText());
     }
   }

@@ -50,7 +50,7 @@ final class LeaseKeepAlive implements AutoCloseable {
 
   /** Returns the body of the request that grants a lease. */
   static byte[] request(String ttl) {
-    return JsonText.of(KeyCommands.fields("ttl", ttl));
+    return JsonText.of(PlainJson.fields("ttl", ttl));
   }
 
   private static LeaseKeepAlive start(KvCli cli, String target, byte[] body) {

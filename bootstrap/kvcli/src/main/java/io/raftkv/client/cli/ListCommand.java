@@ -104,7 +104,7 @@ final class ListCommand implements Runnable {
   private void printJson(KvTransport.Listing found, String begin, int limit) {
     List<String> keys = found.keys();
     Map<String, Object> fields =
-        KeyCommands.fields("keys", keys, "count", keys.size(), "prefix", begin, "limit", limit);
+        PlainJson.fields("keys", keys, "count", keys.size(), "prefix", begin, "limit", limit);
     fields.put("has_more", found.hasMore());
     if (!delimiter.isEmpty()) {
       fields.put("folders", found.folders());
@@ -113,7 +113,7 @@ final class ListCommand implements Runnable {
       List<Map<String, Object>> entries = new ArrayList<>();
       for (int i = 0; i < keys.size(); i++) {
         KvTransport.Found value = found.values().get(i);
-        Map<String, Object> entry = KeyCommands.fields("key", keys.get(i));
+        Map<String, Object> entry = PlainJson.fields("key", keys.get(i));
         GetCommand.addValue(entry, value.value().toByteArray());
         entry.put("version", value.version());
         entry.put("revision", value.revision());

@@ -41,7 +41,7 @@ final class LocksCommand implements Runnable {
     List<JsonNode> locks = new ArrayList<>();
     boolean hasMore = read(locks);
     if (cli.json()) {
-      cli.print(KeyCommands.fields("locks", locks, "count", locks.size(), "has_more", hasMore));
+      cli.print(PlainJson.fields("locks", locks, "count", locks.size(), "has_more", hasMore));
       return;
     }
     if (locks.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.raftkv.client.cli;
 
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -194,7 +195,7 @@ final class Mirror {
     boolean same = result.missing() + result.different() == 0;
     if (cli.json()) {
       Map<String, Object> fields =
-          KeyCommands.fields(
+          PlainJson.fields(
               "revision",
               copied.revision(),
               "changes",
@@ -205,7 +206,7 @@ final class Mirror {
               result.missing(),
               "different",
               result.different(),
-              to instanceof EtcdStore ? "only_in_etcd" : "only_in_raftkv",
+              "only_in_" + to.name().toLowerCase(Locale.ROOT),
               result.more(),
               "status",
               same ? "success" : "different");

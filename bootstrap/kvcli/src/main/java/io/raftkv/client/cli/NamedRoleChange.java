@@ -24,7 +24,7 @@ abstract class NamedRoleChange implements Runnable {
   @Override
   public void run() {
     try (HttpTransport server = cli.connect()) {
-      byte[] body = JsonText.of(KeyCommands.fields("role", role));
+      byte[] body = JsonText.of(PlainJson.fields("role", role));
       var _ = server.call("POST", UserCommands.userPath(server, user) + "/" + verb, body).orFail();
     }
     UserCommands.printDone(cli, user, "User '" + user + "' " + result + " the named role " + role);

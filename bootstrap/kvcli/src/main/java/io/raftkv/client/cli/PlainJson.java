@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,15 @@ final class PlainJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
   private PlainJson() {}
+
+  /** Returns a map that keeps the order of its arguments, which are names and values in turn. */
+  static Map<String, Object> fields(@Nullable Object... namesAndValues) {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      fields.put(String.valueOf(namesAndValues[i]), namesAndValues[i + 1]);
+    }
+    return fields;
+  }
 
   /** Returns the parsed JSON, or a missing node if the bytes are not JSON. */
   static JsonNode read(byte[] bytes) {

@@ -195,7 +195,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
     String why = "it has keys already";
     if (found.path("count").asInt() == 0) {
       HttpReply leapt =
-          call("POST", "/admin/revision", JsonText.of(KeyCommands.fields("above", revision)));
+          call("POST", "/admin/revision", JsonText.of(PlainJson.fields("above", revision)));
       if (leapt.status() == 200) {
         return null;
       }
@@ -240,7 +240,7 @@ final class RaftKvStore implements LiveSource, CopyTarget {
   @Override
   public void grant(long lease, long seconds) {
     var fields =
-        KeyCommands.fields(
+        PlainJson.fields(
             "id",
             HexFormat.of().toHexDigits(lease),
             "ttl",

@@ -62,7 +62,7 @@ final class RoleCommands {
 
   private static void printDone(KvCli cli, String name, String text) {
     if (cli.json()) {
-      cli.print(KeyCommands.fields("name", name, "status", "success"));
+      cli.print(PlainJson.fields("name", name, "status", "success"));
     } else {
       cli.out().println(cli.shown(text));
     }
@@ -94,7 +94,7 @@ final class RoleCommands {
       try (HttpTransport server = cli.connect()) {
         JsonNode roles = get(server, ROLES);
         if (cli.json()) {
-          cli.print(KeyCommands.fields("roles", roles, "count", roles.size()));
+          cli.print(PlainJson.fields("roles", roles, "count", roles.size()));
           return;
         }
         TextTable table = new TextTable();
@@ -128,8 +128,7 @@ final class RoleCommands {
         }
         if (cli.json()) {
           cli.print(
-              KeyCommands.fields(
-                  "name", name, PERMISSIONS, role.path(PERMISSIONS), "users", users));
+              PlainJson.fields("name", name, PERMISSIONS, role.path(PERMISSIONS), "users", users));
           return;
         }
         TextTable table = new TextTable();
@@ -178,7 +177,7 @@ final class RoleCommands {
     public void run() {
       List<JsonNode> wanted = permissions();
       try (HttpTransport server = cli.connect()) {
-        byte[] body = JsonText.of(KeyCommands.fields("name", name, PERMISSIONS, wanted));
+        byte[] body = JsonText.of(PlainJson.fields("name", name, PERMISSIONS, wanted));
         HttpReply answer = server.call("POST", ROLES, body);
         if (!answer.json().path("code").asText().equals("role_taken")) {
           answer.orFail();

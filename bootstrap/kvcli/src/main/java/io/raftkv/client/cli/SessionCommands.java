@@ -33,7 +33,7 @@ final class SessionCommands {
     public void run() {
       try (HttpTransport server = cli.connect()) {
         String password = passwords.currentPassword(cli, name);
-        byte[] body = JsonText.of(KeyCommands.fields("username", name, "password", password));
+        byte[] body = JsonText.of(PlainJson.fields("username", name, "password", password));
         JsonNode answer = server.call("POST", "/auth/login", body).orFail().json();
         if (cli.json()) {
           cli.out().println(answer);
@@ -68,7 +68,7 @@ final class SessionCommands {
         var _ = server.call("POST", "/auth/logout", NOTHING).orFail();
       }
       if (cli.json()) {
-        cli.print(KeyCommands.fields("status", "success"));
+        cli.print(PlainJson.fields("status", "success"));
       } else {
         cli.out().println("Logged out");
       }

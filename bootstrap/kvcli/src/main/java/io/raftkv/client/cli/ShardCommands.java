@@ -251,8 +251,8 @@ final class ShardCommands {
       byte[] body =
           JsonText.of(
               to == null
-                  ? KeyCommands.fields("from", from)
-                  : KeyCommands.fields("from", from, "to", to));
+                  ? PlainJson.fields("from", from)
+                  : PlainJson.fields("from", from, "to", to));
       print(
           cli,
           call(cli, "POST", PATH + "/" + shard + "/move", body),

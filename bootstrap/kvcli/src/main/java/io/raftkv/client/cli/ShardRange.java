@@ -35,8 +35,8 @@ final class ShardRange {
     }
     return new LinkedHashMap<>(
         prefix == null
-            ? KeyCommands.fields("from", from == null ? "" : from, "to", to == null ? "" : to)
-            : KeyCommands.fields("prefix", prefix));
+            ? PlainJson.fields("from", from == null ? "" : from, "to", to == null ? "" : to)
+            : PlainJson.fields("prefix", prefix));
   }
 
   /** Returns the range in a response as printable text. */

@@ -81,7 +81,7 @@ final class UserCommands {
 
   static void printDone(KvCli cli, String name, String text) {
     if (cli.json()) {
-      cli.print(KeyCommands.fields("username", name, "status", "success"));
+      cli.print(PlainJson.fields("username", name, "status", "success"));
     } else {
       cli.out().println(text);
     }
@@ -102,7 +102,7 @@ final class UserCommands {
       try (HttpTransport server = cli.connect()) {
         JsonNode users = server.call("GET", USERS, NOTHING).orFail().json();
         if (cli.json()) {
-          cli.print(KeyCommands.fields("users", users, "count", users.size()));
+          cli.print(PlainJson.fields("users", users, "count", users.size()));
           return;
         }
         TextTable table = new TextTable();
@@ -129,7 +129,7 @@ final class UserCommands {
     @Option(
         names = "--role",
         required = true,
-        completionCandidates = CompletionCommand.Roles.class,
+        completionCandidates = RoleCandidates.class,
         description = ROLES)
     private String role = "";
 
@@ -156,7 +156,7 @@ final class UserCommands {
       try (HttpTransport server = cli.connect()) {
         byte[] body =
             JsonText.of(
-                KeyCommands.fields(
+                PlainJson.fields(
                     "username",
                     name,
                     "password",
@@ -208,7 +208,7 @@ final class UserCommands {
     @Override
     public void run() {
       try (HttpTransport server = cli.connect()) {
-        byte[] body = JsonText.of(KeyCommands.fields("role", role));
+        byte[] body = JsonText.of(PlainJson.fields("role", role));
         var _ = server.call("PUT", userPath(server, name) + "/role", body).orFail();
       }
       printDone(cli, name, "User '" + name + "' has the role " + role);
@@ -250,8 +250,8 @@ final class UserCommands {
         byte[] body =
             JsonText.of(
                 root == null
-                    ? KeyCommands.fields("scopes", prefixes)
-                    : KeyCommands.fields("root", root));
+                    ? PlainJson.fields("scopes", prefixes)
+                    : PlainJson.fields("root", root));
         var _ = server.call("PUT", userPath(server, name) + "/scopes", body).orFail();
       }
       String reached =
@@ -296,14 +296,13 @@ final class UserCommands {
       change(
           server,
           "/auth/password",
-          KeyCommands.fields(
-              "old_password", old, "new_password", passwords.newPassword(cli, user)));
+          PlainJson.fields("old_password", old, "new_password", passwords.newPassword(cli, user)));
       return user;
     }
 
     private String changeOther(HttpTransport server, String user) {
       String path = userPath(server, user) + "/password";
-      change(server, path, KeyCommands.fields("new_password", passwords.newPassword(cli, user)));
+      change(server, path, PlainJson.fields("new_password", passwords.newPassword(cli, user)));
       return user;
     }
 

@@ -2,9 +2,7 @@ package io.raftkv.client.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -181,7 +179,7 @@ final class WatchCommand implements Runnable {
 
   /** Applies a change to the file. Returns false if the user has ended the watch. */
   private boolean update(MirroredFile file, JsonNode change) {
-    byte[] value = value(change);
+    byte[] value = ChangeFeed.value(change);
     if (value == null && !removesFile) {
       String shown = TerminalText.printable(change.path("key").asText());
       cli.hint("The key " + shown + " does not exist; " + file.path() + " stays as it is");
@@ -194,7 +192,7 @@ final class WatchCommand implements Runnable {
     if (cli.json()) {
       String action = value == null ? "removed" : "written";
       cli.print(
-          KeyCommands.fields(
+          PlainJson.fields(
               "file", file.path().toString(), "action", action, "key", key, "revision", revision));
     } else {
       String done = value == null ? "Removed " : "Wrote " + value.length + " bytes to ";
@@ -248,22 +246,12 @@ final class WatchCommand implements Runnable {
 
   private static String text(JsonNode change) {
     StringBuilder line = new StringBuilder(headline(change));
-    byte[] value = value(change);
+    byte[] value = ChangeFeed.value(change);
     if (value != null) {
       line.append(" (").append(value.length).append(" bytes)");
     }
     line.append(" revision ").append(change.path("revision").asText());
     String shown = value == null ? null : TerminalText.of(value);
     return (shown == null ? line : line.append(": ").append(shown)).toString();
-  }
-
-  /** Returns the value in a change, or null if the key has been removed. */
-  static byte @Nullable [] value(JsonNode change) {
-    if (change.has("value_base64")) {
-      return Base64.getDecoder().decode(change.path("value_base64").asText());
-    }
-    return change.has("value")
-        ? change.path("value").asText().getBytes(StandardCharsets.UTF_8)
-        : null;
   }
 }

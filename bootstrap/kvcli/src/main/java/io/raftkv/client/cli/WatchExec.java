@@ -130,7 +130,7 @@ final class WatchExec {
     if (json) {
       return (change + "\n").getBytes(StandardCharsets.UTF_8);
     }
-    byte[] value = WatchCommand.value(change);
+    byte[] value = ChangeFeed.value(change);
     return value == null ? new byte[0] : value;
   }
 

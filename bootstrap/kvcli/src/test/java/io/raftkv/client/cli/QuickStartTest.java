@@ -123,7 +123,7 @@ final class QuickStartTest {
   @Test
   void plainJsonWritesAsTheMapperDoes() {
     Map<String, Object> fields =
-        KeyCommands.fields(
+        PlainJson.fields(
             "text", "\"\u00e9\n\ud83d\ude00",
             "list", Arrays.asList(1, 5_000_000_000L, 1.5, true, null, Map.of("a", List.of())),
             "tree", JsonText.read("{\"a\":[1]}".getBytes(UTF_8)));
