@@ -21,7 +21,7 @@ final class ApiKeyCommands {
   private static final class Group {}
 
   /** Returns the {@code apikey} command with its subcommands. */
-  static CommandLine group(KvCli cli) {
+  static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new ListKeys(cli))
         .addSubcommand(new Create(cli))
@@ -30,9 +30,9 @@ final class ApiKeyCommands {
 
   @Command(name = "list", description = "Lists your API keys, or everybody's if you are an admin.")
   static final class ListKeys implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    ListKeys(KvCli cli) {
+    ListKeys(CliContext cli) {
       this.cli = cli;
     }
 
@@ -73,7 +73,7 @@ final class ApiKeyCommands {
       name = "create",
       description = "Creates an API key and prints it. It is not shown again.")
   static final class Create implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Option(
         names = "--role",
@@ -98,7 +98,7 @@ final class ApiKeyCommands {
             "allow access to stored keys that begin with PREFIX; repeatable; default all keys")
     private List<String> scopes = new ArrayList<>();
 
-    Create(KvCli cli) {
+    Create(CliContext cli) {
       this.cli = cli;
     }
 
@@ -129,14 +129,14 @@ final class ApiKeyCommands {
 
   @Command(name = "revoke", description = "Revokes an API key, at once and on all nodes.")
   static final class Revoke implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(
         paramLabel = "ID",
         description = "ID of the API key, as in kvcli apikey list; not the key itself")
     private String id = "";
 
-    Revoke(KvCli cli) {
+    Revoke(CliContext cli) {
       this.cli = cli;
     }
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
       "To restore the backup, use raftkv restore."
     })
 final class BackupCommand implements Runnable {
-  private final KvCli cli;
+  private final CliContext cli;
 
   @Parameters(
       paramLabel = "FILE",
@@ -29,7 +29,7 @@ final class BackupCommand implements Runnable {
   @Option(names = "--force", description = "replace FILE if it exists")
   private boolean force;
 
-  BackupCommand(KvCli cli) {
+  BackupCommand(CliContext cli) {
     this.cli = cli;
   }
 

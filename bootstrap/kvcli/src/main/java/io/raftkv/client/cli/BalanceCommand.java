@@ -19,7 +19,7 @@ final class BalanceCommand implements Runnable {
   /** The seconds without progress after which the command gives up. */
   private static final int PATIENCE = 300;
 
-  private final KvCli cli;
+  private final CliContext cli;
 
   @Option(
       names = "--drain",
@@ -27,7 +27,7 @@ final class BalanceCommand implements Runnable {
       description = "move all replicas away from this node instead")
   private @Nullable String drain;
 
-  BalanceCommand(KvCli cli) {
+  BalanceCommand(CliContext cli) {
     this.cli = cli;
   }
 

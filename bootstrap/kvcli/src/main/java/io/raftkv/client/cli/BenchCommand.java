@@ -23,7 +23,7 @@ final class BenchCommand implements Runnable {
   private static final int CONCURRENCY_MAX = 1024;
   private static final int VALUE_BYTES_MAX = 16 << 20;
 
-  private final KvCli cli;
+  private final CliContext cli;
 
   @Option(names = "--duration", description = "how long to send requests, such as 1m; default 10s")
   private @Nullable String duration;
@@ -66,7 +66,7 @@ final class BenchCommand implements Runnable {
   @Option(names = "--keep", description = "do not remove the keys at the end")
   private boolean keep;
 
-  BenchCommand(KvCli cli) {
+  BenchCommand(CliContext cli) {
     this.cli = cli;
   }
 

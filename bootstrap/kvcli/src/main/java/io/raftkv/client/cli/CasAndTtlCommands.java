@@ -11,7 +11,7 @@ final class CasAndTtlCommands {
 
   @Command(name = "cas", description = "Writes a key if it has the expected version.")
   static final class Cas implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "KEY", description = "key to write")
     private String key = "";
@@ -25,7 +25,7 @@ final class CasAndTtlCommands {
     @Parameters(index = "2", paramLabel = "VALUE", description = "value to write")
     private String value = "";
 
-    Cas(KvCli cli) {
+    Cas(CliContext cli) {
       this.cli = cli;
     }
 
@@ -44,7 +44,7 @@ final class CasAndTtlCommands {
 
   @Command(name = "ttl", description = "Shows, sets or removes a key's time to live.")
   static final class Ttl implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "KEY", description = "key with the time to live")
     private String key = "";
@@ -55,7 +55,7 @@ final class CasAndTtlCommands {
         description = "new time to live, such as 30s; 0s removes it")
     private @Nullable String set;
 
-    Ttl(KvCli cli) {
+    Ttl(CliContext cli) {
       this.cli = cli;
     }
 

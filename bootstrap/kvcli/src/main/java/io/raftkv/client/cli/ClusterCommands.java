@@ -23,7 +23,7 @@ final class ClusterCommands {
   private static final class Group {}
 
   /** Returns the {@code cluster} command with its subcommands. */
-  static CommandLine group(KvCli cli) {
+  static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new Nodes(cli))
         .addSubcommand(new Leader(cli))
@@ -33,14 +33,14 @@ final class ClusterCommands {
         .addSubcommand(new Remove(cli));
   }
 
-  private static JsonNode read(KvCli cli, String path) {
+  private static JsonNode read(CliContext cli, String path) {
     try (HttpTransport server = cli.connect()) {
       return server.call("GET", path, NOTHING).orFail().json();
     }
   }
 
   /** Sends a change to the server and returns the answer. */
-  private static JsonNode change(KvCli cli, String path, Map<String, ?> fields) {
+  private static JsonNode change(CliContext cli, String path, Map<String, ?> fields) {
     byte[] body = fields.isEmpty() ? NOTHING : JsonText.of(fields);
     try (HttpTransport server = cli.connect()) {
       return server.call("POST", path, body).orFail().json();
@@ -60,9 +60,9 @@ final class ClusterCommands {
             + " requests."
       })
   static final class Nodes implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    Nodes(KvCli cli) {
+    Nodes(CliContext cli) {
       this.cli = cli;
     }
 
@@ -93,9 +93,9 @@ final class ClusterCommands {
 
   @Command(name = "leader", description = "Shows the leader. The exit code is 1 if none is known.")
   static final class Leader implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    Leader(KvCli cli) {
+    Leader(CliContext cli) {
       this.cli = cli;
     }
 
@@ -131,9 +131,9 @@ final class ClusterCommands {
             + " the same hash."
       })
   static final class Status implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    Status(KvCli cli) {
+    Status(CliContext cli) {
       this.cli = cli;
     }
 
@@ -216,7 +216,7 @@ final class ClusterCommands {
         "Without NODE, the cluster chooses the new leader."
       })
   static final class Transfer implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(
         arity = "0..1",
@@ -224,7 +224,7 @@ final class ClusterCommands {
         description = "ID of the new leader, as in kvcli cluster nodes")
     private @Nullable String node;
 
-    Transfer(KvCli cli) {
+    Transfer(CliContext cli) {
       this.cli = cli;
     }
 
@@ -251,7 +251,7 @@ final class ClusterCommands {
             + " to."
       })
   static final class Join implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(
         index = "0",
@@ -266,7 +266,7 @@ final class ClusterCommands {
             "address where the other nodes reach it, such as node2:7000: its --raft.raft-addr")
     private String address = "";
 
-    Join(KvCli cli) {
+    Join(CliContext cli) {
       this.cli = cli;
     }
 
@@ -290,12 +290,12 @@ final class ClusterCommands {
             + " remaining nodes would have no quorum."
       })
   static final class Remove implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NODE", description = "ID of the node, as in kvcli cluster nodes")
     private String node = "";
 
-    Remove(KvCli cli) {
+    Remove(CliContext cli) {
       this.cli = cli;
     }
 

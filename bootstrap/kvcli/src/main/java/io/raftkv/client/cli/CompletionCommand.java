@@ -1,5 +1,6 @@
 package io.raftkv.client.cli;
 
+import java.io.PrintStream;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -22,21 +23,22 @@ final class CompletionCommand implements Runnable {
     zsh
   }
 
-  private final KvCli cli;
+  private final KvCli program;
 
   @Parameters(arity = "0..1", paramLabel = "SHELL", description = "bash or zsh; default bash")
   private Shell shell = Shell.bash;
 
-  CompletionCommand(KvCli cli) {
-    this.cli = cli;
+  CompletionCommand(KvCli program) {
+    this.program = program;
   }
 
   @Override
   public void run() {
+    PrintStream out = program.context().out();
     if (shell == Shell.zsh) {
-      cli.out().println("autoload -U +X compinit && compinit");
-      cli.out().println("autoload -U +X bashcompinit && bashcompinit");
+      out.println("autoload -U +X compinit && compinit");
+      out.println("autoload -U +X bashcompinit && bashcompinit");
     }
-    cli.out().print(AutoComplete.bash("kvcli", cli.commandsForCompletion()));
+    out.print(AutoComplete.bash("kvcli", program.commandsForCompletion()));
   }
 }

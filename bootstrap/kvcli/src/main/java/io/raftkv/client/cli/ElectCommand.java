@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 final class ElectCommand implements Callable<Integer> {
   private static final byte[] NOTHING = {};
 
-  private final KvCli cli;
+  private final CliContext cli;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "name of the election")
   private String name = "";
@@ -58,7 +58,7 @@ final class ElectCommand implements Callable<Integer> {
   @Option(names = "--observe", description = "only print the leaders, from now on")
   private boolean observe;
 
-  ElectCommand(KvCli cli) {
+  ElectCommand(CliContext cli) {
     this.cli = cli;
   }
 

@@ -50,7 +50,7 @@ final class EtcdAccess {
    * @param timeout the longest time to wait for an answer
    * @throws CliException if an option has a bad value, or if etcd refuses the user
    */
-  EtcdStore connect(KvCli cli, String option, String given, Duration timeout) {
+  EtcdStore connect(CliContext cli, String option, String given, Duration timeout) {
     List<URI> addresses = ServerAddress.list(option, given, false, PORT);
     if (addresses.size() != 1) {
       throw new CliException(

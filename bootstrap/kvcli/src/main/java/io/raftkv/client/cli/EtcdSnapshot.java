@@ -67,7 +67,7 @@ final class EtcdSnapshot implements CopySource {
    *
    * @throws CliException if the file is damaged, or is not a snapshot of etcd
    */
-  static EtcdSnapshot open(KvCli cli, Path path) {
+  static EtcdSnapshot open(CliContext cli, Path path) {
     if (Files.isDirectory(path)) {
       throw new CliException(CliException.USAGE, path + " is a folder; name a file in it");
     }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 final class ExportCommand implements Runnable {
   private static final String TO = "--to-etcd";
 
-  private final KvCli cli;
+  private final CliContext cli;
 
   @Parameters(
       arity = "0..1",
@@ -61,7 +61,7 @@ final class ExportCommand implements Runnable {
 
   @Mixin private final EtcdAccess etcd = new EtcdAccess();
 
-  ExportCommand(KvCli cli) {
+  ExportCommand(CliContext cli) {
     this.cli = cli;
   }
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class GetCommand implements Runnable {
   static final String STALE = "allow an old answer, which works even without a leader";
 
-  private final KvCli cli;
+  private final CliContext cli;
 
   private List<String> keys = List.of();
   private boolean raw;
@@ -18,7 +18,7 @@ final class GetCommand implements Runnable {
   private boolean stale;
   private long revision;
 
-  GetCommand(KvCli cli) {
+  GetCommand(CliContext cli) {
     this.cli = cli;
   }
 

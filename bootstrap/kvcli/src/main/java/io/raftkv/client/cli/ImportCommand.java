@@ -34,7 +34,7 @@ final class ImportCommand implements Runnable {
   /** The number of keys that a dry run names as those that it would delete. */
   private static final int NAMED_MAX = 10;
 
-  private final KvCli cli;
+  private final CliContext cli;
 
   @Parameters(
       arity = "0..1",
@@ -84,7 +84,7 @@ final class ImportCommand implements Runnable {
       description = "skip the first N lines, which are imported already; default 0")
   private long skip;
 
-  ImportCommand(KvCli cli) {
+  ImportCommand(CliContext cli) {
     this.cli = cli;
   }
 

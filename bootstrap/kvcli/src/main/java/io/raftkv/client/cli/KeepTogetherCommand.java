@@ -20,7 +20,7 @@ final class KeepTogetherCommand implements Runnable {
   private static final String PATH = ShardCommands.PATH + "/together";
   private static final Pattern SIZE = Pattern.compile("([0-9]{1,18})|([0-9]{1,9}) ?([KMG])iB");
 
-  private final KvCli cli;
+  private final CliContext cli;
 
   @Mixin private final ShardRange range = new ShardRange();
 
@@ -36,7 +36,7 @@ final class KeepTogetherCommand implements Runnable {
   @Option(names = "--remove", description = "let the range be split again, and end its quota")
   private boolean remove;
 
-  KeepTogetherCommand(KvCli cli) {
+  KeepTogetherCommand(CliContext cli) {
     this.cli = cli;
   }
 

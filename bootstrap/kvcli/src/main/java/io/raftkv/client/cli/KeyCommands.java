@@ -14,7 +14,7 @@ final class KeyCommands {
   private KeyCommands() {}
 
   static final class Put implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     private String key = "";
     private @Nullable String value;
@@ -22,7 +22,7 @@ final class KeyCommands {
     private @Nullable String ttl;
     private @Nullable String lease;
 
-    Put(KvCli cli) {
+    Put(CliContext cli) {
       this.cli = cli;
     }
 
@@ -93,13 +93,13 @@ final class KeyCommands {
   }
 
   static final class Delete implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     private List<String> keys = List.of();
     private @Nullable String prefix;
     private boolean all;
 
-    Delete(KvCli cli) {
+    Delete(CliContext cli) {
       this.cli = cli;
     }
 

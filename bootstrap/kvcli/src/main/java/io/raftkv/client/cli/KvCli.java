@@ -4,17 +4,11 @@ import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalInt;
-import java.util.function.BooleanSupplier;
 import picocli.CommandLine;
-import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -23,43 +17,10 @@ import picocli.CommandLine.Model.UsageMessageSpec;
  * The command-line client {@code kvcli}. {@link CliException} explains the exit codes other than 0.
  */
 public final class KvCli {
-  private final InputStream in;
-  private final PrintStream out;
-  private final PrintStream err;
-  private final PasswordSource.Prompt prompt;
-  private final Map<String, String> environment;
-  private final BooleanSupplier terminal;
+  private final CliContext cli;
 
-  private boolean shell;
-
-  private final ConnectionOptions connection;
-
-  private boolean json;
-  private boolean noColor;
-
-  KvCli(
-      InputStream in,
-      PrintStream out,
-      PrintStream err,
-      PasswordSource.Prompt prompt,
-      Map<String, String> environment) {
-    this(in, out, err, prompt, environment, () -> false);
-  }
-
-  KvCli(
-      InputStream in,
-      PrintStream out,
-      PrintStream err,
-      PasswordSource.Prompt prompt,
-      Map<String, String> environment,
-      BooleanSupplier terminal) {
-    this.in = in;
-    this.out = out;
-    this.err = err;
-    this.prompt = prompt;
-    this.environment = environment;
-    this.terminal = terminal;
-    this.connection = new ConnectionOptions(environment);
+  KvCli(CliContext cli) {
+    this.cli = cli;
   }
 
   /** Provides the text that {@code --version} prints. */
@@ -80,27 +41,28 @@ public final class KvCli {
     PrintStream out =
         new PrintStream(new BufferedOutputStream(output), false, StandardCharsets.UTF_8);
     PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
-    KvCli cli =
+    KvCli program =
         new KvCli(
-            System.in,
-            out,
-            err,
-            PasswordSource::atTerminal,
-            System.getenv(),
-            PasswordSource::isTerminal);
-    System.exit(cli.exitCodeAfterFlush(cli.run(arguments), output));
+            new CliContext(
+                System.in,
+                out,
+                err,
+                PasswordSource::atTerminal,
+                System.getenv(),
+                PasswordSource::isTerminal));
+    System.exit(program.exitCodeAfterFlush(program.run(arguments), output));
   }
 
   /** Flushes the output and returns the exit code. A write error turns success into failure. */
   int exitCodeAfterFlush(int exitCode, CheckedOutput output) {
-    out.flush();
+    cli.out().flush();
     IOException fault = output.fault();
     if (fault == null) {
       return exitCode;
     }
     String reason = FileErrors.reason(fault);
     if (!reason.equals("Broken pipe")) { // head and similar programs close the pipe early
-      printError("the output could not be written: " + reason);
+      cli.printError("the output could not be written: " + reason);
     }
     return exitCode == 0 ? CliException.REFUSED : exitCode;
   }
@@ -115,7 +77,7 @@ public final class KvCli {
   }
 
   /** Returns the arguments with {@code --help} at the end instead of {@code help} before them. */
-  static List<String> withHelp(List<String> arguments) {
+  private static List<String> withHelp(List<String> arguments) {
     if (arguments.isEmpty() || !arguments.getFirst().equals("help")) {
       return arguments;
     }
@@ -128,7 +90,7 @@ public final class KvCli {
   int execute(CommandLine commands, String... arguments) {
     for (String argument : arguments) {
       if (argument.indexOf('\ufffd') >= 0) {
-        printError(
+        cli.printError(
             "an argument is not text in this locale; set LC_ALL=C.UTF-8, or pass the"
                 + " value with - or --file");
         return CliException.USAGE;
@@ -137,7 +99,7 @@ public final class KvCli {
     try {
       return commands.execute(arguments);
     } catch (Error fault) { // picocli does not catch errors
-      printError(UsageErrors.unexpected(fault));
+      cli.printError(UsageErrors.unexpected(fault));
       return CliException.REFUSED;
     }
   }
@@ -150,6 +112,17 @@ public final class KvCli {
     CommandLine line = commandsForCompletion();
     hideInherited(line);
     return line;
+  }
+
+  ShellCommand shell() {
+    return new ShellCommand(cli, this::shellLines);
+  }
+
+  /** Creates the interpreter of a shell's lines, with all {@link #commands}. */
+  ShellLines shellLines() {
+    CommandLine commands = commands();
+    return new ShellLines(
+        cli, commands, words -> execute(commands, withHelp(words).toArray(String[]::new)));
   }
 
   /** Creates the commands without hiding the common options that each of them accepts. */
@@ -169,14 +142,7 @@ public final class KvCli {
             "See kvcli COMMAND --help for the options of a command.");
     CommandSpec spec = model.spec().versionProvider(new Version());
     CommandModel.addHelp(spec);
-    connection.addOptions(model.common());
-    model
-        .flag("--json", json, given -> json = given, "print results as JSON, one object per line")
-        .flag(
-            "--no-color",
-            noColor,
-            given -> noColor = given,
-            "print no colours and no progress bar");
+    cli.addOptions(model);
     spec.usageMessage()
         .footer(
             "",
@@ -198,17 +164,17 @@ public final class KvCli {
   private CommandLine configured(CommandLine line) {
     addHelp(line);
     line.setExpandAtFiles(false); // an argument that begins with @ does not name a file
-    line.setOut(new java.io.PrintWriter(out, true, StandardCharsets.UTF_8));
-    line.setErr(new java.io.PrintWriter(err, true, StandardCharsets.UTF_8));
+    line.setOut(new java.io.PrintWriter(cli.out(), true, StandardCharsets.UTF_8));
+    line.setErr(new java.io.PrintWriter(cli.err(), true, StandardCharsets.UTF_8));
     line.setExecutionStrategy(this::execute);
-    line.setParameterExceptionHandler((fault, given) -> usageError(UsageErrors.text(fault)));
+    line.setParameterExceptionHandler((fault, given) -> cli.usageError(UsageErrors.text(fault)));
     line.setExecutionExceptionHandler(
         (thrown, command, parsed) -> {
           if (thrown instanceof CliException fault) {
-            printError(fault.text());
+            cli.printError(fault.text());
             return fault.exitCode();
           }
-          printError(UsageErrors.unexpected(thrown));
+          cli.printError(UsageErrors.unexpected(thrown));
           return CliException.REFUSED;
         });
     return line;
@@ -220,9 +186,9 @@ public final class KvCli {
         || parsed.isVersionHelpRequested()) {
       return new CommandLine.RunLast().execute(parsed);
     }
-    return !shell && terminal.getAsBoolean()
-        ? new ShellCommand(this).call()
-        : usageError("no command is given; see kvcli --help");
+    return !cli.isShell() && cli.isTerminal()
+        ? shell().call()
+        : cli.usageError("no command is given; see kvcli --help");
   }
 
   private static void addHelp(CommandLine line) {
@@ -250,120 +216,7 @@ public final class KvCli {
     return inherited;
   }
 
-  int usageError(String text) {
-    printError(text);
-    return CliException.USAGE;
-  }
-
-  private void printError(String text) {
-    Ansi ansi = noColor ? Ansi.OFF : Ansi.AUTO;
-    err.println(ansi.new Text("@|red Error:|@ ").toString() + text);
-    err.flush();
-  }
-
-  /**
-   * Turns this run into a shell. All commands of a shell share one HTTP client. Returns false if
-   * this run is a shell already.
-   */
-  boolean becomeShell() {
-    boolean first = !shell;
-    shell = true;
-    connection.shareClient();
-    return first;
-  }
-
-  /** Closes the HTTP client that the commands of a shell share. */
-  void endShell() {
-    connection.close();
-  }
-
-  ConnectionOptions connection() {
-    return connection;
-  }
-
-  Map<String, String> environment() {
-    return environment;
-  }
-
-  /** Returns whether standard input and output are a terminal. */
-  boolean isTerminal() {
-    return terminal.getAsBoolean();
-  }
-
-  /**
-   * Returns whether a value needs a line break after it in any case: on a terminal, and between the
-   * results of a shell's lines.
-   */
-  boolean isForReading() {
-    return shell || isTerminal();
-  }
-
-  /** Returns a key for the output. On a terminal, control characters could change the screen. */
-  String shown(String key) {
-    return isTerminal() ? TerminalText.printable(key) : key;
-  }
-
-  /** Returns HTTP access to the servers that the options name. */
-  HttpTransport connect() {
-    return connection.open();
-  }
-
-  /** Returns HTTP access whose calls take this long at most. */
-  HttpTransport connect(Duration atMost) {
-    return connection.open(atMost);
-  }
-
-  /** Returns access to keys, with the servers and the protocol that the options name. */
-  KvTransport keys() {
-    return connection.keys();
-  }
-
-  /** Returns a feed of changes, with the servers and the protocol that the options name. */
-  ChangeFeed changes() {
-    return connection.changes(this::hint);
-  }
-
-  InputStream in() {
-    return in;
-  }
-
-  PrintStream out() {
-    return out;
-  }
-
-  /** Returns the prompt that asks for passwords. */
-  PasswordSource.Prompt prompt() {
-    return prompt;
-  }
-
-  /** Prints a message for people to standard error. */
-  void hint(String text) {
-    err.println(text);
-    err.flush();
-  }
-
-  /**
-   * Creates the progress bar of a long task. With {@code --json} or {@code --no-color} it is
-   * hidden.
-   */
-  TaskProgress progress(String task, TaskProgress.Unit unit) {
-    boolean shown = !json && !noColor;
-    return new TaskProgress(
-        task,
-        unit,
-        err,
-        () -> shown ? ErrorTerminal.width() : OptionalInt.empty(),
-        System::nanoTime);
-  }
-
-  boolean json() {
-    return json;
-  }
-
-  /** Prints one JSON object on a line of its own. */
-  void print(Map<String, ?> fields) {
-    byte[] bytes = PlainJson.of(fields);
-    out.write(bytes, 0, bytes.length);
-    out.println();
+  CliContext context() {
+    return cli;
   }
 }

@@ -16,7 +16,7 @@ final class LeaseCommands {
   @Command(name = "lease", description = "Manages leases: times to live that several keys share.")
   private static final class Group {}
 
-  static CommandLine group(KvCli cli) {
+  static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new Grant(cli))
         .addSubcommand(new Renew(cli))
@@ -26,13 +26,13 @@ final class LeaseCommands {
         .addSubcommand(new ListLeases(cli));
   }
 
-  private static JsonNode call(KvCli cli, String method, String target, byte[] body) {
+  private static JsonNode call(CliContext cli, String method, String target, byte[] body) {
     try (HttpTransport server = cli.connect()) {
       return server.call(method, target, body).orFail().json();
     }
   }
 
-  private static void print(KvCli cli, JsonNode lease) {
+  private static void print(CliContext cli, JsonNode lease) {
     if (cli.json()) {
       cli.out().println(lease);
     } else {
@@ -49,14 +49,14 @@ final class LeaseCommands {
 
   @Command(name = "grant", description = "Creates a lease and prints its id.")
   static final class Grant implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(
         paramLabel = "TTL",
         description = "time after the last renewal for which the keys stay, such as 30s")
     private String ttl = "";
 
-    Grant(KvCli cli) {
+    Grant(CliContext cli) {
       this.cli = cli;
     }
 
@@ -70,12 +70,12 @@ final class LeaseCommands {
 
   @Command(name = "renew", description = "Gives a lease its full time to live again.")
   static final class Renew implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "LEASE", description = "id of the lease")
     private String id = "";
 
-    Renew(KvCli cli) {
+    Renew(CliContext cli) {
       this.cli = cli;
     }
 
@@ -89,12 +89,12 @@ final class LeaseCommands {
       name = "keep-alive",
       description = "Renews a lease until the command is interrupted. The lease then lives on.")
   static final class KeepAlive implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "LEASE", description = "id of the lease")
     private String id = "";
 
-    KeepAlive(KvCli cli) {
+    KeepAlive(CliContext cli) {
       this.cli = cli;
     }
 
@@ -117,12 +117,12 @@ final class LeaseCommands {
 
   @Command(name = "revoke", description = "Ends a lease and deletes its keys.")
   static final class Revoke implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "LEASE", description = "id of the lease")
     private String id = "";
 
-    Revoke(KvCli cli) {
+    Revoke(CliContext cli) {
       this.cli = cli;
     }
 
@@ -136,12 +136,12 @@ final class LeaseCommands {
 
   @Command(name = "show", description = "Shows a lease and its first 100 keys.")
   static final class Show implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "LEASE", description = "id of the lease")
     private String id = "";
 
-    Show(KvCli cli) {
+    Show(CliContext cli) {
       this.cli = cli;
     }
 
@@ -157,7 +157,7 @@ final class LeaseCommands {
 
   @Command(name = "list", description = "Lists leases.")
   static final class ListLeases implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Option(names = "--cursor", description = "the id after which the list begins")
     private @Nullable String cursor;
@@ -165,7 +165,7 @@ final class LeaseCommands {
     @Option(names = "--limit", description = "largest number of leases; default ${DEFAULT-VALUE}")
     private int limit = 1000;
 
-    ListLeases(KvCli cli) {
+    ListLeases(CliContext cli) {
       this.cli = cli;
     }
 

@@ -16,7 +16,7 @@ final class LeaseKeepAlive implements AutoCloseable {
   private static final int RENEWALS_PER_LIFE = 3;
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  private final KvCli cli;
+  private final CliContext cli;
   private final String id;
   private final long interval;
   private final CompletableFuture<String> lost = new CompletableFuture<>();
@@ -24,7 +24,7 @@ final class LeaseKeepAlive implements AutoCloseable {
   private volatile long endsAt;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  private LeaseKeepAlive(KvCli cli, JsonNode lease, long sentAt) {
+  private LeaseKeepAlive(CliContext cli, JsonNode lease, long sentAt) {
     this.cli = cli;
     this.id = lease.path("id").asText();
     this.interval = remaining(lease).dividedBy(RENEWALS_PER_LIFE).toMillis();
@@ -39,12 +39,12 @@ final class LeaseKeepAlive implements AutoCloseable {
   }
 
   /** Grants a lease and begins to renew it. */
-  static LeaseKeepAlive grant(KvCli cli, String ttl) {
+  static LeaseKeepAlive grant(CliContext cli, String ttl) {
     return start(cli, "/leases", request(ttl));
   }
 
   /** Renews an existing lease. */
-  static LeaseKeepAlive keep(KvCli cli, String id) {
+  static LeaseKeepAlive keep(CliContext cli, String id) {
     return start(cli, path(id) + "/renew", NOTHING);
   }
 
@@ -53,7 +53,7 @@ final class LeaseKeepAlive implements AutoCloseable {
     return JsonText.of(PlainJson.fields("ttl", ttl));
   }
 
-  private static LeaseKeepAlive start(KvCli cli, String target, byte[] body) {
+  private static LeaseKeepAlive start(CliContext cli, String target, byte[] body) {
     try (HttpTransport server = cli.connect()) {
       long sentAt = System.nanoTime();
       return start(cli, server.call("POST", target, body), sentAt);
@@ -65,7 +65,7 @@ final class LeaseKeepAlive implements AutoCloseable {
    *
    * @param sentAt the {@link System#nanoTime} before the request was sent
    */
-  static LeaseKeepAlive start(KvCli cli, HttpReply answer, long sentAt) {
+  static LeaseKeepAlive start(CliContext cli, HttpReply answer, long sentAt) {
     LeaseKeepAlive keeper = new LeaseKeepAlive(cli, answer.orFail().json(), sentAt);
     keeper.renewals.start();
     return keeper;

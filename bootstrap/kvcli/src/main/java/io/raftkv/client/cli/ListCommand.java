@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 final class ListCommand implements Runnable {
   private static final int LIMIT = 1_000;
 
-  private final KvCli cli;
+  private final CliContext cli;
 
   private @Nullable String start;
   private String prefix = "";
@@ -19,7 +19,7 @@ final class ListCommand implements Runnable {
   private boolean values;
   private boolean stale;
 
-  ListCommand(KvCli cli) {
+  ListCommand(CliContext cli) {
     this.cli = cli;
   }
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
           + " RAFTKV_LOCK_KEY. The exit code is that of the command."
     })
 final class LockCommand implements Callable<Integer> {
-  private final KvCli cli;
+  private final CliContext cli;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "name of the lock")
   private String name = "";
@@ -59,7 +59,7 @@ final class LockCommand implements Callable<Integer> {
   @Option(names = "--value", description = "text that others see beside the lock")
   private String value = "";
 
-  LockCommand(KvCli cli) {
+  LockCommand(CliContext cli) {
     this.cli = cli;
   }
 

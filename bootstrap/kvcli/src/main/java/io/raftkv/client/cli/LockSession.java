@@ -17,7 +17,7 @@ final class LockSession implements AutoCloseable {
   private static final Duration REQUEST_MAX = Duration.ofSeconds(5);
   private static final long PAUSE_MILLIS = 200;
 
-  private final KvCli cli;
+  private final CliContext cli;
   private final String name;
   private final String ttl;
   private LeaseKeepAlive lease;
@@ -31,7 +31,7 @@ final class LockSession implements AutoCloseable {
   /** A lock that this contender holds. */
   record Holding(String key, long token, long revision) {}
 
-  private LockSession(KvCli cli, String name, String ttl, LeaseKeepAlive lease) {
+  private LockSession(CliContext cli, String name, String ttl, LeaseKeepAlive lease) {
     this.cli = cli;
     this.name = name;
     this.ttl = ttl;
@@ -44,7 +44,7 @@ final class LockSession implements AutoCloseable {
    *
    * @throws CliException if no server grants it, so that a wrong address is noticed at once
    */
-  static LockSession begin(KvCli cli, String name, String ttl) {
+  static LockSession begin(CliContext cli, String name, String ttl) {
     return new LockSession(cli, name, ttl, LeaseKeepAlive.grant(cli, ttl));
   }
 

@@ -14,7 +14,7 @@ final class LockedProcess {
   private static final int POLLS_BEFORE_HINT = 20;
   private static final Duration KILL_NOTICE_MAX = Duration.ofMillis(500);
 
-  private final KvCli cli;
+  private final CliContext cli;
   private final Duration grace;
   private final boolean leavesRunning;
   private final boolean endsBeforeLease;
@@ -28,7 +28,7 @@ final class LockedProcess {
    * @param endsBeforeLease whether all processes end before a lease that cannot be renewed, and so
    *     before the next holder begins. That can shorten the grace
    */
-  LockedProcess(KvCli cli, Duration grace, boolean leavesRunning, boolean endsBeforeLease) {
+  LockedProcess(CliContext cli, Duration grace, boolean leavesRunning, boolean endsBeforeLease) {
     this.cli = cli;
     this.grace = grace;
     this.leavesRunning = leavesRunning;

@@ -14,7 +14,7 @@ final class LocksCommand implements Runnable {
   private static final byte[] NOTHING = {};
   private static final int PAGE = 100;
 
-  private final KvCli cli;
+  private final CliContext cli;
 
   @Parameters(
       arity = "0..1",
@@ -28,7 +28,7 @@ final class LocksCommand implements Runnable {
       description = "maximum number of locks; 0 for all; default ${DEFAULT-VALUE}")
   private int limit = 1000;
 
-  LocksCommand(KvCli cli) {
+  LocksCommand(CliContext cli) {
     this.cli = cli;
   }
 

@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 
 /** One run of a copy between stores: the copy, the changes after it, and a comparison. */
 final class Mirror {
-  private final KvCli cli;
+  private final CliContext cli;
   private final CopySource from;
   private final CopyTarget to;
   private final String prefix;
@@ -16,7 +16,7 @@ final class Mirror {
   private final CopiedLeases leases;
 
   private Mirror(
-      KvCli cli,
+      CliContext cli,
       CopySource from,
       CopyTarget to,
       String prefix,
@@ -65,7 +65,7 @@ final class Mirror {
 
   /** Copies the keys of a source that does not change, and returns the result. */
   static Copied once(
-      KvCli cli, CopySource from, CopyTarget to, String prefix, Preparation preparation) {
+      CliContext cli, CopySource from, CopyTarget to, String prefix, Preparation preparation) {
     try (StepProgress progress = new StepProgress(cli);
         CopiedLeases leases = CopiedLeases.renewing(from, to);
         StopSignals signals = StopSignals.catching()) {
@@ -86,7 +86,7 @@ final class Mirror {
    * @throws CliException if a key is missing or different at the end, or if a store fails
    */
   static void live(
-      KvCli cli,
+      CliContext cli,
       LiveSource from,
       CopyTarget to,
       String prefix,

@@ -5,7 +5,7 @@ import picocli.CommandLine.Parameters;
 
 /** The commands {@code kvcli user grant} and {@code kvcli user revoke}. */
 abstract class NamedRoleChange implements Runnable {
-  private final KvCli cli;
+  private final CliContext cli;
   private final String verb;
   private final String result;
 
@@ -15,7 +15,7 @@ abstract class NamedRoleChange implements Runnable {
   @Parameters(index = "1", paramLabel = "ROLE", description = "named role; see kvcli role list")
   private String role = "";
 
-  private NamedRoleChange(KvCli cli, String verb, String result) {
+  private NamedRoleChange(CliContext cli, String verb, String result) {
     this.cli = cli;
     this.verb = verb;
     this.result = result;
@@ -32,14 +32,14 @@ abstract class NamedRoleChange implements Runnable {
 
   @Command(name = "grant", description = "Gives a user a named role.")
   static final class Grant extends NamedRoleChange {
-    Grant(KvCli cli) {
+    Grant(CliContext cli) {
       super(cli, "grant", "has");
     }
   }
 
   @Command(name = "revoke", description = "Takes a named role from a user.")
   static final class Revoke extends NamedRoleChange {
-    Revoke(KvCli cli) {
+    Revoke(CliContext cli) {
       super(cli, "revoke", "no longer has");
     }
   }

@@ -14,7 +14,7 @@ final class NodeCommands {
 
   private NodeCommands() {}
 
-  private static void show(KvCli cli, String path, Consumer<ObjectNode> text) {
+  private static void show(CliContext cli, String path, Consumer<ObjectNode> text) {
     try (HttpTransport server = cli.connect()) {
       JsonNode answer = server.call("GET", path, NOTHING).orFail().json();
       if (cli.json()) {
@@ -29,7 +29,7 @@ final class NodeCommands {
   }
 
   /** Prints the status in a line that scripts look for, and then the other fields of the answer. */
-  private static void showStatus(KvCli cli, String path, String goodStatus) {
+  private static void showStatus(CliContext cli, String path, String goodStatus) {
     show(
         cli,
         path,
@@ -43,7 +43,7 @@ final class NodeCommands {
         });
   }
 
-  private static void print(KvCli cli, String indent, JsonNode fields) {
+  private static void print(CliContext cli, String indent, JsonNode fields) {
     for (var field : fields.properties()) {
       if (field.getValue().isObject()) {
         cli.out().println(indent + field.getKey() + ":");
@@ -58,9 +58,9 @@ final class NodeCommands {
       name = "stats",
       description = "Shows statistics of the server, such as the number of its keys.")
   static final class Stats implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    Stats(KvCli cli) {
+    Stats(CliContext cli) {
       this.cli = cli;
     }
 
@@ -85,9 +85,9 @@ final class NodeCommands {
       name = "health",
       description = "Shows whether the server is healthy. If not, the exit code is 1.")
   static final class Health implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    Health(KvCli cli) {
+    Health(CliContext cli) {
       this.cli = cli;
     }
 
@@ -101,9 +101,9 @@ final class NodeCommands {
       name = "ready",
       description = "Shows whether the server is ready. If not, the exit code is 1.")
   static final class Ready implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    Ready(KvCli cli) {
+    Ready(CliContext cli) {
       this.cli = cli;
     }
 
@@ -115,9 +115,9 @@ final class NodeCommands {
 
   @Command(name = "snapshot", description = "Makes the server write a snapshot now.")
   static final class TakeSnapshot implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    TakeSnapshot(KvCli cli) {
+    TakeSnapshot(CliContext cli) {
       this.cli = cli;
     }
 

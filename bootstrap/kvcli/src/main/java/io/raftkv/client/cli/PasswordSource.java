@@ -57,12 +57,12 @@ final class PasswordSource {
   }
 
   /** Returns the current password of a user. */
-  String currentPassword(KvCli cli, String user) {
+  String currentPassword(CliContext cli, String user) {
     return fromInput ? readLine(cli.in()) : ask(cli, "Password for " + user);
   }
 
   /** Returns a new password for a user. At a terminal, the user types it twice. */
-  String newPassword(KvCli cli, String user) {
+  String newPassword(CliContext cli, String user) {
     if (fromInput) {
       return readLine(cli.in());
     }
@@ -73,7 +73,7 @@ final class PasswordSource {
     throw new CliException(CliException.USAGE, "the two passwords differ; nothing was changed");
   }
 
-  private static String ask(KvCli cli, String question) {
+  private static String ask(CliContext cli, String question) {
     String typed = cli.prompt().ask(question);
     if (typed == null) {
       throw new CliException(

@@ -11,12 +11,12 @@ final class RetriedCalls implements AutoCloseable {
   private static final long PAUSE_FIRST_MILLIS = 100;
   private static final long PAUSE_MAX_MILLIS = 1_000;
 
-  private final KvCli cli;
+  private final CliContext cli;
   private HttpTransport server;
   private @Nullable CliException outage;
   private long pauseMillis = PAUSE_FIRST_MILLIS;
 
-  RetriedCalls(KvCli cli) {
+  RetriedCalls(CliContext cli) {
     this.cli = cli;
     this.server = cli.connect();
   }

@@ -36,7 +36,7 @@ final class RoleCommands {
   private static final class Group {}
 
   /** Returns the {@code role} command with its subcommands. */
-  static CommandLine group(KvCli cli) {
+  static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new ListRoles(cli))
         .addSubcommand(new Show(cli))
@@ -60,7 +60,7 @@ final class RoleCommands {
     return server.call("POST", path(name) + "/" + verb, bytes).orFail().json();
   }
 
-  private static void printDone(KvCli cli, String name, String text) {
+  private static void printDone(CliContext cli, String name, String text) {
     if (cli.json()) {
       cli.print(PlainJson.fields("name", name, "status", "success"));
     } else {
@@ -83,9 +83,9 @@ final class RoleCommands {
 
   @Command(name = "list", description = "Lists all named roles with their permissions.")
   static final class ListRoles implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    ListRoles(KvCli cli) {
+    ListRoles(CliContext cli) {
       this.cli = cli;
     }
 
@@ -107,12 +107,12 @@ final class RoleCommands {
 
   @Command(name = "show", description = "Shows the permissions and the users of a named role.")
   static final class Show implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NAME", description = NAME)
     private String name = "";
 
-    Show(KvCli cli) {
+    Show(CliContext cli) {
       this.cli = cli;
     }
 
@@ -141,7 +141,7 @@ final class RoleCommands {
 
   @Command(name = "add", description = "Adds a named role, or replaces its permissions.")
   static final class Add implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NAME", description = NAME)
     private String name = "";
@@ -169,7 +169,7 @@ final class RoleCommands {
         description = "if the role exists, replace its permissions; its users keep it")
     private boolean replaces;
 
-    Add(KvCli cli) {
+    Add(CliContext cli) {
       this.cli = cli;
     }
 
@@ -262,7 +262,7 @@ final class RoleCommands {
       name = "grant",
       description = "Gives a named role a permission, in place of another one for the same keys.")
   static final class Grant implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "NAME", description = NAME)
     private String name = "";
@@ -272,7 +272,7 @@ final class RoleCommands {
 
     @Mixin private final PermissionRange keys = new PermissionRange();
 
-    Grant(KvCli cli) {
+    Grant(CliContext cli) {
       this.cli = cli;
     }
 
@@ -295,14 +295,14 @@ final class RoleCommands {
       name = "revoke",
       description = "Takes the permission for exactly these keys from a named role.")
   static final class Revoke implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NAME", description = NAME)
     private String name = "";
 
     @Mixin private final PermissionRange keys = new PermissionRange();
 
-    Revoke(KvCli cli) {
+    Revoke(CliContext cli) {
       this.cli = cli;
     }
 
@@ -319,12 +319,12 @@ final class RoleCommands {
 
   @Command(name = "delete", description = "Deletes a named role, and takes it from its users.")
   static final class Delete implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NAME", description = NAME)
     private String name = "";
 
-    Delete(KvCli cli) {
+    Delete(CliContext cli) {
       this.cli = cli;
     }
 

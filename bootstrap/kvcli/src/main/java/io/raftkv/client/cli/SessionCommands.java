@@ -18,14 +18,14 @@ final class SessionCommands {
         "To use the token in other commands: export RAFTKV_TOKEN=$(kvcli login NAME)"
       })
   static final class Login implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NAME", description = "name of the user")
     private String name = "";
 
     @Mixin private final PasswordSource passwords = new PasswordSource();
 
-    Login(KvCli cli) {
+    Login(CliContext cli) {
       this.cli = cli;
     }
 
@@ -56,9 +56,9 @@ final class SessionCommands {
       name = "logout",
       description = "Ends the token of --token or RAFTKV_TOKEN, on all nodes.")
   static final class Logout implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    Logout(KvCli cli) {
+    Logout(CliContext cli) {
       this.cli = cli;
     }
 

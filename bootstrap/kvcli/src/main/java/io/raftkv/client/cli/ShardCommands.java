@@ -30,7 +30,7 @@ final class ShardCommands {
   private static final class Group {}
 
   /** Returns the {@code shard} command with its subcommands. */
-  static CommandLine group(KvCli cli) {
+  static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new ListShards(cli))
         .addSubcommand(new Split(cli))
@@ -41,13 +41,13 @@ final class ShardCommands {
         .addSubcommand(new KeepTogetherCommand(cli));
   }
 
-  static JsonNode call(KvCli cli, String method, String path, byte[] body) {
+  static JsonNode call(CliContext cli, String method, String path, byte[] body) {
     try (HttpTransport server = cli.connect()) {
       return server.call(method, path, body).orFail().json();
     }
   }
 
-  static void print(KvCli cli, JsonNode answer, String text) {
+  static void print(CliContext cli, JsonNode answer, String text) {
     if (cli.json()) {
       cli.out().println(answer);
     } else if (answer.path("pending").asBoolean()) {
@@ -69,12 +69,12 @@ final class ShardCommands {
         "In NODES, + marks a replica that comes, - one that leaves, and ! a silent node."
       })
   static final class ListShards implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Option(names = "--nodes", description = "list the nodes with their part of the shards")
     private boolean byNode;
 
-    ListShards(KvCli cli) {
+    ListShards(CliContext cli) {
       this.cli = cli;
     }
 
@@ -159,7 +159,7 @@ final class ShardCommands {
         "Clients go on reading and writing them. See kvcli shard list for the progress."
       })
   static final class Split implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Mixin private final ShardRange range = new ShardRange();
 
@@ -169,7 +169,7 @@ final class ShardCommands {
         description = "split this shard in the middle instead; 0 is the first group")
     private @Nullable Long halve;
 
-    Split(KvCli cli) {
+    Split(CliContext cli) {
       this.cli = cli;
     }
 
@@ -190,7 +190,7 @@ final class ShardCommands {
       name = "merge",
       description = "Gives the keys of a shard to a neighbour or to the first group.")
   static final class Merge implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "SHARD", description = "number of the shard, as in kvcli shard list")
     private long shard;
@@ -201,7 +201,7 @@ final class ShardCommands {
         description = "a shard whose range touches it; default the first group")
     private long into;
 
-    Merge(KvCli cli) {
+    Merge(CliContext cli) {
       this.cli = cli;
     }
 
@@ -224,7 +224,7 @@ final class ShardCommands {
         "The old replica leaves when the new one has all keys."
       })
   static final class Move implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "SHARD", description = "number of the shard, as in kvcli shard list")
     private long shard;
@@ -242,7 +242,7 @@ final class ShardCommands {
         description = "the node that gets it; default the best one")
     private @Nullable String to;
 
-    Move(KvCli cli) {
+    Move(CliContext cli) {
       this.cli = cli;
     }
 
@@ -264,12 +264,12 @@ final class ShardCommands {
       name = "cancel",
       description = "Cancels the split or merge of a shard, or the move of one of its replicas.")
   static final class Cancel implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "SHARD", description = "number of the shard, as in kvcli shard list")
     private long shard;
 
-    Cancel(KvCli cli) {
+    Cancel(CliContext cli) {
       this.cli = cli;
     }
 

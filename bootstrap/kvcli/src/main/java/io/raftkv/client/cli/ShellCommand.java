@@ -1,6 +1,7 @@
 package io.raftkv.client.cli;
 
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 
 /** The {@code kvcli shell} command, which runs one command per line. */
@@ -17,10 +18,12 @@ import picocli.CommandLine.Command;
       "Options before the word shell apply to all lines."
     })
 final class ShellCommand implements Callable<Integer> {
-  private final KvCli cli;
+  private final CliContext cli;
+  private final Supplier<ShellLines> interpreter;
 
-  ShellCommand(KvCli cli) {
+  ShellCommand(CliContext cli, Supplier<ShellLines> interpreter) {
     this.cli = cli;
+    this.interpreter = interpreter;
   }
 
   @Override
@@ -29,7 +32,7 @@ final class ShellCommand implements Callable<Integer> {
       return cli.usageError("this is a shell already; exit ends it");
     }
     try {
-      ShellLines lines = new ShellLines(cli, cli.commands());
+      ShellLines lines = interpreter.get();
       return cli.isTerminal() ? ShellTerminal.run(cli, lines) : lines.runScript(cli.in());
     } finally {
       cli.endShell();

@@ -25,10 +25,10 @@ final class ShellCompleter implements Completer {
   /** The longest wait for keys, in which the user cannot type. */
   private static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
-  private final KvCli cli;
+  private final CliContext cli;
   private final CommandLine commands;
 
-  ShellCompleter(KvCli cli, CommandLine commands) {
+  ShellCompleter(CliContext cli, CommandLine commands) {
     this.cli = cli;
     this.commands = commands;
   }

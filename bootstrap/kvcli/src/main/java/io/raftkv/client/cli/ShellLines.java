@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ToIntFunction;
 import org.jline.reader.EOFError;
 import org.jline.reader.Parser;
 import org.jline.reader.impl.DefaultParser;
@@ -17,14 +18,21 @@ import picocli.CommandLine;
 final class ShellLines {
   private static final Set<String> ENDS = Set.of("exit", "quit");
 
-  private final KvCli cli;
+  private final CliContext cli;
   private final CommandLine commands;
+  private final ToIntFunction<List<String>> execute;
   private final Parser parser = parser();
   private boolean ended;
 
-  ShellLines(KvCli cli, CommandLine commands) {
+  /**
+   * Creates the interpreter.
+   *
+   * @param execute runs the words of a line as one of the commands, and returns its exit code
+   */
+  ShellLines(CliContext cli, CommandLine commands, ToIntFunction<List<String>> execute) {
     this.cli = cli;
     this.commands = commands;
+    this.execute = execute;
   }
 
   /** Returns a parser that splits a line at blanks, except within quotes or after a backslash. */
@@ -65,7 +73,7 @@ final class ShellLines {
       ended = true;
       return 0;
     }
-    int code = cli.execute(commands, KvCli.withHelp(words).toArray(String[]::new));
+    int code = execute.applyAsInt(words);
     cli.out().flush();
     return code;
   }

@@ -17,7 +17,7 @@ final class ShellTerminal {
   private ShellTerminal() {}
 
   /** Runs lines until the user ends the shell. Returns the exit code. */
-  static int run(KvCli cli, ShellLines lines) {
+  static int run(CliContext cli, ShellLines lines) {
     try (Terminal terminal = TerminalBuilder.builder().system(true).build()) {
       LineReader reader = reader(cli, lines, terminal);
       String prompt =
@@ -37,7 +37,7 @@ final class ShellTerminal {
     }
   }
 
-  private static LineReader reader(KvCli cli, ShellLines lines, Terminal terminal) {
+  private static LineReader reader(CliContext cli, ShellLines lines, Terminal terminal) {
     LineReaderBuilder builder =
         LineReaderBuilder.builder()
             .terminal(terminal)

@@ -4,12 +4,12 @@ package io.raftkv.client.cli;
 final class StepProgress implements AutoCloseable {
   private static final long UNKNOWN = -1;
 
-  private final KvCli cli;
+  private final CliContext cli;
   private String step = "";
   private long total = UNKNOWN;
   private TaskProgress bar;
 
-  StepProgress(KvCli cli) {
+  StepProgress(CliContext cli) {
     this.cli = cli;
     this.bar = cli.progress(step, TaskProgress.Unit.KEYS);
   }

@@ -19,50 +19,54 @@ final class Subcommands {
   /** The commands in the order of the help. */
   private static final List<Entry> ALL =
       List.of(
-          new Entry("get", cli -> new GetCommand(cli).spec()),
-          new Entry("put", cli -> new KeyCommands.Put(cli).spec()),
-          new Entry("delete", cli -> new KeyCommands.Delete(cli).spec()),
-          new Entry("list", cli -> new ListCommand(cli).spec()),
-          new Entry("cas", CasAndTtlCommands.Cas::new),
-          new Entry("ttl", CasAndTtlCommands.Ttl::new),
-          new Entry("stats", NodeCommands.Stats::new),
-          new Entry("health", NodeCommands.Health::new),
-          new Entry("ready", NodeCommands.Ready::new),
-          new Entry("snapshot", NodeCommands.TakeSnapshot::new),
-          new Entry("backup", BackupCommand::new),
-          new Entry("restore", _ -> new RestoreCommand()),
-          new Entry("export", ExportCommand::new),
-          new Entry("import", ImportCommand::new),
-          new Entry("login", SessionCommands.Login::new),
-          new Entry("logout", SessionCommands.Logout::new),
-          new Entry("bench", BenchCommand::new),
+          command("get", cli -> new GetCommand(cli).spec()),
+          command("put", cli -> new KeyCommands.Put(cli).spec()),
+          command("delete", cli -> new KeyCommands.Delete(cli).spec()),
+          command("list", cli -> new ListCommand(cli).spec()),
+          command("cas", CasAndTtlCommands.Cas::new),
+          command("ttl", CasAndTtlCommands.Ttl::new),
+          command("stats", NodeCommands.Stats::new),
+          command("health", NodeCommands.Health::new),
+          command("ready", NodeCommands.Ready::new),
+          command("snapshot", NodeCommands.TakeSnapshot::new),
+          command("backup", BackupCommand::new),
+          command("restore", _ -> new RestoreCommand()),
+          command("export", ExportCommand::new),
+          command("import", ImportCommand::new),
+          command("login", SessionCommands.Login::new),
+          command("logout", SessionCommands.Logout::new),
+          command("bench", BenchCommand::new),
           new Entry("completion", CompletionCommand::new),
-          new Entry("shell", ShellCommand::new),
-          new Entry("txn", TxnCommand::new),
-          new Entry("watch", WatchCommand::new),
-          new Entry("lock", LockCommand::new),
-          new Entry("locks", LocksCommand::new),
-          new Entry("elect", ElectCommand::new),
-          new Entry("lease", LeaseCommands::group),
-          new Entry("cluster", ClusterCommands::group),
-          new Entry("shard", ShardCommands::group),
-          new Entry("user", UserCommands::group),
-          new Entry("role", RoleCommands::group),
-          new Entry("apikey", ApiKeyCommands::group));
+          new Entry("shell", KvCli::shell),
+          command("txn", TxnCommand::new),
+          command("watch", WatchCommand::new),
+          command("lock", LockCommand::new),
+          command("locks", LocksCommand::new),
+          command("elect", ElectCommand::new),
+          command("lease", LeaseCommands::group),
+          command("cluster", ClusterCommands::group),
+          command("shard", ShardCommands::group),
+          command("user", UserCommands::group),
+          command("role", RoleCommands::group),
+          command("apikey", ApiKeyCommands::group));
 
   private Subcommands() {}
 
+  private static Entry command(String name, Function<CliContext, Object> factory) {
+    return new Entry(name, program -> factory.apply(program.context()));
+  }
+
   /** Adds every command to the root. */
-  static void addAll(KvCli cli, CommandLine root) {
+  static void addAll(KvCli program, CommandLine root) {
     for (Entry entry : ALL) {
-      root.addSubcommand(entry.factory().apply(cli));
+      root.addSubcommand(entry.factory().apply(program));
     }
   }
 
   /** Adds enough commands to the root that it treats these arguments as it would with all. */
-  static void addFor(KvCli cli, CommandLine root, List<String> arguments) {
+  static void addFor(KvCli program, CommandLine root, List<String> arguments) {
     if (needsAll(root.getCommandSpec(), arguments)) {
-      addAll(cli, root);
+      addAll(program, root);
       return;
     }
     // Not only the called command: picocli refuses a command's name as the value of an option.
@@ -72,7 +76,7 @@ final class Subcommands {
     }
     for (Entry entry : ALL) {
       if (words.contains(entry.name())) {
-        root.addSubcommand(entry.factory().apply(cli));
+        root.addSubcommand(entry.factory().apply(program));
       }
     }
   }

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
           + " in both cases."
     })
 final class TxnCommand implements Runnable {
-  private final KvCli cli;
+  private final CliContext cli;
 
   @Parameters(
       arity = "0..1",
@@ -37,7 +37,7 @@ final class TxnCommand implements Runnable {
   @Option(names = "--file", paramLabel = "PATH", description = "file to read the JSON from")
   private @Nullable Path file;
 
-  TxnCommand(KvCli cli) {
+  TxnCommand(CliContext cli) {
     this.cli = cli;
   }
 

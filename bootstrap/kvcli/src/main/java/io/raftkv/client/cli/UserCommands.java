@@ -29,7 +29,7 @@ final class UserCommands {
   private static final class Group {}
 
   /** Returns the {@code user} command with its subcommands. */
-  static CommandLine group(KvCli cli) {
+  static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new ListUsers(cli))
         .addSubcommand(new Add(cli))
@@ -79,7 +79,7 @@ final class UserCommands {
         CliException.REFUSED, "there is no user named " + name + "; see kvcli user list");
   }
 
-  static void printDone(KvCli cli, String name, String text) {
+  static void printDone(CliContext cli, String name, String text) {
     if (cli.json()) {
       cli.print(PlainJson.fields("username", name, "status", "success"));
     } else {
@@ -91,9 +91,9 @@ final class UserCommands {
       name = "list",
       description = "Lists all users with their roles and the keys that they may access.")
   static final class ListUsers implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
-    ListUsers(KvCli cli) {
+    ListUsers(CliContext cli) {
       this.cli = cli;
     }
 
@@ -121,7 +121,7 @@ final class UserCommands {
 
   @Command(name = "add", description = "Adds a user, after asking for a password.")
   static final class Add implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NAME", description = "name of the new user")
     private String name = "";
@@ -144,7 +144,7 @@ final class UserCommands {
 
     @Mixin private final PasswordSource passwords = new PasswordSource();
 
-    Add(KvCli cli) {
+    Add(CliContext cli) {
       this.cli = cli;
     }
 
@@ -173,12 +173,12 @@ final class UserCommands {
 
   @Command(name = "delete", description = "Deletes a user and the user's API keys.")
   static final class Delete implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NAME", description = NAME)
     private String name = "";
 
-    Delete(KvCli cli) {
+    Delete(CliContext cli) {
       this.cli = cli;
     }
 
@@ -193,7 +193,7 @@ final class UserCommands {
 
   @Command(name = "role", description = "Changes the role of a user.")
   static final class SetRole implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "NAME", description = NAME)
     private String name = "";
@@ -201,7 +201,7 @@ final class UserCommands {
     @Parameters(index = "1", paramLabel = "ROLE", description = ROLES)
     private String role = "";
 
-    SetRole(KvCli cli) {
+    SetRole(CliContext cli) {
       this.cli = cli;
     }
 
@@ -217,7 +217,7 @@ final class UserCommands {
 
   @Command(name = "scopes", description = "Changes which keys a user may access.")
   static final class SetScopes implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(index = "0", paramLabel = "NAME", description = NAME)
     private String name = "";
@@ -235,7 +235,7 @@ final class UserCommands {
     @Option(names = "--root", paramLabel = "PREFIX", description = ROOT)
     private @Nullable String root;
 
-    SetScopes(KvCli cli) {
+    SetScopes(CliContext cli) {
       this.cli = cli;
     }
 
@@ -270,14 +270,14 @@ final class UserCommands {
             + " All earlier tokens of the user end."
       })
   static final class SetPassword implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "name of the user; default: you")
     private @Nullable String name;
 
     @Mixin private final PasswordSource passwords = new PasswordSource();
 
-    SetPassword(KvCli cli) {
+    SetPassword(CliContext cli) {
       this.cli = cli;
     }
 
@@ -311,7 +311,7 @@ final class UserCommands {
     }
   }
 
-  private static void toggle(KvCli cli, String name, String verb, String done) {
+  private static void toggle(CliContext cli, String name, String verb, String done) {
     try (HttpTransport server = cli.connect()) {
       var _ = server.call("POST", userPath(server, name) + "/" + verb, NOTHING).orFail();
     }
@@ -320,12 +320,12 @@ final class UserCommands {
 
   @Command(name = "disable", description = "Disables a user, at once and on all nodes.")
   static final class Disable implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NAME", description = NAME)
     private String name = "";
 
-    Disable(KvCli cli) {
+    Disable(CliContext cli) {
       this.cli = cli;
     }
 
@@ -337,12 +337,12 @@ final class UserCommands {
 
   @Command(name = "enable", description = "Enables a disabled user again.")
   static final class Enable implements Runnable {
-    private final KvCli cli;
+    private final CliContext cli;
 
     @Parameters(paramLabel = "NAME", description = NAME)
     private String name = "";
 
-    Enable(KvCli cli) {
+    Enable(CliContext cli) {
       this.cli = cli;
     }
 

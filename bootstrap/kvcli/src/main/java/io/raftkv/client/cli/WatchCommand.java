@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 final class WatchCommand implements Runnable {
   private static final long RESTART_MILLIS = 200;
 
-  private final KvCli cli;
+  private final CliContext cli;
   private long taken;
   private @Nullable WatchExec command;
   private boolean hasCurrentKeys;
@@ -92,7 +92,7 @@ final class WatchCommand implements Runnable {
       description = "remove the file while the key does not exist; default: keep the last value")
   private boolean removesFile;
 
-  WatchCommand(KvCli cli) {
+  WatchCommand(CliContext cli) {
     this.cli = cli;
   }
 

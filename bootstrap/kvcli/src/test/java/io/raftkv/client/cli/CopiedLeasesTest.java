@@ -29,7 +29,7 @@ final class CopiedLeasesTest {
           leases,
           signals,
           new StepProgress(
-              new KvCli(
+              new CliContext(
                   new ByteArrayInputStream(new byte[0]), NOWHERE, NOWHERE, _ -> null, Map.of())));
 
   CopiedLeasesTest() {

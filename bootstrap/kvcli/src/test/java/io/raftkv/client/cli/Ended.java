@@ -24,7 +24,9 @@ record Ended(int code, String out, String err) {
       String... arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    int code = new KvCli(in, printing(out), printing(err), prompt, environment).run(arguments);
+    int code =
+        new KvCli(new CliContext(in, printing(out), printing(err), prompt, environment))
+            .run(arguments);
     return new Ended(
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
   }

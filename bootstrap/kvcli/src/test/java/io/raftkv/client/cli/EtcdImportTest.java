@@ -195,7 +195,7 @@ final class EtcdImportTest {
 
   /** A follower between a fake etcd and a server with prepared answers. */
   private static MirrorTail follower(
-      EtcdStore etcd, RaftKvStore server, StopSignals signals, KvCli cli) {
+      EtcdStore etcd, RaftKvStore server, StopSignals signals, CliContext cli) {
     StepProgress progress = new StepProgress(cli);
     CopiedLeases leases = new CopiedLeases(etcd, server, System::nanoTime);
     CopyWriter writer = new CopyWriter(server, leases, signals, progress);
@@ -206,9 +206,9 @@ final class EtcdImportTest {
     return new EtcdStore(EtcdConnection.open(URI.create(fake.url()), null, null, TIMEOUT));
   }
 
-  static KvCli quiet(CannedServer server) {
+  static CliContext quiet(CannedServer server) {
     PrintStream nowhere = new PrintStream(new ByteArrayOutputStream());
-    return new KvCli(
+    return new CliContext(
         new ByteArrayInputStream(new byte[0]),
         nowhere,
         nowhere,

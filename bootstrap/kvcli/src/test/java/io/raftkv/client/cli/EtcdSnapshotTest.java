@@ -34,8 +34,8 @@ final class EtcdSnapshotTest {
   private static final PrintStream NOWHERE = new PrintStream(new ByteArrayOutputStream());
   private static final int HASH_BYTES = 32;
 
-  private final KvCli cli =
-      new KvCli(new ByteArrayInputStream(new byte[0]), NOWHERE, NOWHERE, _ -> null, Map.of());
+  private final CliContext cli =
+      new CliContext(new ByteArrayInputStream(new byte[0]), NOWHERE, NOWHERE, _ -> null, Map.of());
 
   @TempDir private Path folder;
   private Path file;

@@ -79,12 +79,13 @@ final class GuidanceTest {
       PrintStream print = new PrintStream(out, true, StandardCharsets.UTF_8);
       KvCli cli =
           new KvCli(
-              new ByteArrayInputStream(new byte[0]),
-              print,
-              print,
-              question -> null,
-              environment,
-              () -> true);
+              new CliContext(
+                  new ByteArrayInputStream(new byte[0]),
+                  print,
+                  print,
+                  question -> null,
+                  environment,
+                  () -> true));
       assertEquals(0, cli.run("list"));
       assertEquals("Found 1 keys:\na?[2Jb\n", out.toString(StandardCharsets.UTF_8));
       assertEquals("Found 1 keys:\na\u001b[2Jb\n", Ended.of(environment, "list").out());
@@ -98,7 +99,12 @@ final class GuidanceTest {
         new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
     KvCli cli =
         new KvCli(
-            new ByteArrayInputStream(new byte[0]), nothing, nothing, question -> null, Map.of());
+            new CliContext(
+                new ByteArrayInputStream(new byte[0]),
+                nothing,
+                nothing,
+                question -> null,
+                Map.of()));
     checkDescriptions(cli.commands());
   }
 

@@ -289,11 +289,12 @@ final class KvCliTest {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     KvCli cli =
         new KvCli(
-            new ByteArrayInputStream(new byte[0]),
-            new PrintStream(output, false, StandardCharsets.UTF_8),
-            new PrintStream(err, true, StandardCharsets.UTF_8),
-            question -> null,
-            Map.of());
+            new CliContext(
+                new ByteArrayInputStream(new byte[0]),
+                new PrintStream(output, false, StandardCharsets.UTF_8),
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                question -> null,
+                Map.of()));
     int code = cli.run("--server", "127.0.0.1:" + server.port(), "get", "k");
     assertEquals(1, cli.exitCodeAfterFlush(code, output));
     assertEquals(

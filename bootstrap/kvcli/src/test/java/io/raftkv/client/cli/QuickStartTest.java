@@ -32,11 +32,12 @@ final class QuickStartTest {
 
   private static KvCli cli(ByteArrayOutputStream out, ByteArrayOutputStream err) {
     return new KvCli(
-        InputStream.nullInputStream(),
-        new PrintStream(out, true, UTF_8),
-        new PrintStream(err, true, UTF_8),
-        _ -> null,
-        Map.of());
+        new CliContext(
+            InputStream.nullInputStream(),
+            new PrintStream(out, true, UTF_8),
+            new PrintStream(err, true, UTF_8),
+            _ -> null,
+            Map.of()));
   }
 
   @ParameterizedTest

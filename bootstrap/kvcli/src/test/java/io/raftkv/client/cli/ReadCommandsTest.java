@@ -46,7 +46,12 @@ final class ReadCommandsTest {
           Map.of("RAFTKV_SERVER", "127.0.0.1:" + server.getAddress().getPort());
       KvCli cli =
           new KvCli(
-              new ByteArrayInputStream(new byte[0]), print, print, question -> null, environment);
+              new CliContext(
+                  new ByteArrayInputStream(new byte[0]),
+                  print,
+                  print,
+                  question -> null,
+                  environment));
       assertEquals(0, cli.run(arguments));
       return out.toByteArray();
     } finally {

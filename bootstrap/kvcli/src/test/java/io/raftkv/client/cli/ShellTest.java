@@ -112,13 +112,14 @@ final class ShellTest {
   private static List<String> completed(String line, int port) {
     KvCli cli =
         new KvCli(
-            new ByteArrayInputStream(new byte[0]),
-            System.out,
-            System.err,
-            ask -> null,
-            Map.of("RAFTKV_SERVER", "127.0.0.1:" + port));
+            new CliContext(
+                new ByteArrayInputStream(new byte[0]),
+                System.out,
+                System.err,
+                ask -> null,
+                Map.of("RAFTKV_SERVER", "127.0.0.1:" + port)));
     List<Candidate> candidates = new ArrayList<>();
-    new ShellCompleter(cli, cli.commands())
+    new ShellCompleter(cli.context(), cli.commands())
         .complete(
             null,
             ShellLines.parser().parse(line, line.length(), Parser.ParseContext.COMPLETE),

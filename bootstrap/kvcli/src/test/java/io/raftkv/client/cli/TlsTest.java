@@ -149,9 +149,10 @@ final class TlsTest {
             "RAFTKV_CERT", file("client.crt"),
             "RAFTKV_KEY", file("client.key"));
     PrintStream out = new PrintStream(new ByteArrayOutputStream(), true, US_ASCII);
-    KvCli shell = new KvCli(InputStream.nullInputStream(), out, out, ask -> null, environment);
+    CliContext shell =
+        new CliContext(InputStream.nullInputStream(), out, out, ask -> null, environment);
     assertTrue(shell.becomeShell());
-    ShellLines lines = new ShellLines(shell, shell.commands());
+    ShellLines lines = new KvCli(shell).shellLines();
     assertEquals(CliException.UNREACHABLE, lines.run("get k"));
     Files.copy(folder.resolve("server.crt"), authorities, REPLACE_EXISTING);
     assertEquals(0, lines.run("get k"));
