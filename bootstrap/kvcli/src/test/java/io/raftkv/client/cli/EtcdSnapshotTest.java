@@ -46,7 +46,8 @@ final class EtcdSnapshotTest {
   }
 
   private static byte[] saved(String version) throws IOException {
-    InputStream packed = EtcdSnapshotTest.class.getResourceAsStream("etcd-" + version + ".db.gz");
+    InputStream packed =
+        EtcdSnapshotTest.class.getResourceAsStream("/snapshots/etcd-" + version + ".db.gz");
     try (InputStream in = new GZIPInputStream(Objects.requireNonNull(packed))) {
       return in.readAllBytes();
     }

@@ -104,7 +104,7 @@ final class PipeInputTest {
 
   @Test
   void readsASnapshotOfEtcdFromAPipe() throws Exception {
-    InputStream packed = PipeInputTest.class.getResourceAsStream("etcd-3.6.db.gz");
+    InputStream packed = PipeInputTest.class.getResourceAsStream("/snapshots/etcd-3.6.db.gz");
     try (InputStream in = new GZIPInputStream(Objects.requireNonNull(packed));
         CannedServer server = CannedServer.http("127.0.0.1", "{}")) {
       Path pipe = pipeOf(in.readAllBytes());
