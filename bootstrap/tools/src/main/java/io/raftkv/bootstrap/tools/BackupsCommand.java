@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
       "  raftkv backups --at s3://backups/raftkv --s3-endpoint https://minio.example:9000"
     })
 final class BackupsCommand implements Callable<Integer> {
-  private final Tools tools;
+  private final ToolContext tools;
 
   @Option(
       names = "--at",
@@ -45,12 +45,12 @@ final class BackupsCommand implements Callable<Integer> {
 
   @Mixin private BackupOptions archives = new BackupOptions();
 
-  BackupsCommand(Tools tools) {
+  BackupsCommand(ToolContext tools) {
     this.tools = tools;
   }
 
   /** Returns the command. Its help leaves out the keys, which it accepts but does not need. */
-  static CommandLine line(Tools tools) {
+  static CommandLine line(ToolContext tools) {
     CommandLine line = new CommandLine(new BackupsCommand(tools));
     CommandSpec spec = line.getCommandSpec();
     for (String name : List.of("--identity", KeyOptions.NAME)) {

@@ -43,14 +43,14 @@ import picocli.CommandLine.Unmatched;
 final class DoctorCommand implements Callable<Integer> {
   private static final String INDENT = "      ";
 
-  private final Tools tools;
+  private final ToolContext tools;
 
   @Option(names = "--json", description = "print one JSON object instead of text")
   private boolean json;
 
   @Unmatched private List<String> flags = new ArrayList<>();
 
-  DoctorCommand(Tools tools) {
+  DoctorCommand(ToolContext tools) {
     this.tools = tools;
   }
 

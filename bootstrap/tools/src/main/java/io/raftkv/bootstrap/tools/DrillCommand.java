@@ -42,7 +42,8 @@ import picocli.CommandLine.Option;
       "  raftkv drill --from s3://backups/raftkv --identity key.txt --work-dir /var/tmp"
     })
 final class DrillCommand implements Callable<Integer> {
-  private final Tools tools;
+  private final ToolContext tools;
+  private final LocalServer.Source servers;
   private Duration served = Duration.ZERO;
 
   @Option(names = "--from", required = true, paramLabel = "PLACE", description = BackupOptions.FROM)
@@ -58,8 +59,9 @@ final class DrillCommand implements Callable<Integer> {
 
   @Mixin private BackupOptions archives = new BackupOptions();
 
-  DrillCommand(Tools tools) {
+  DrillCommand(ToolContext tools, LocalServer.Source servers) {
     this.tools = tools;
+    this.servers = servers;
   }
 
   @Override
@@ -137,7 +139,7 @@ final class DrillCommand implements Callable<Integer> {
   private void serve(String name, Path data, SnapshotSummary summary) throws IOException {
     long began = System.nanoTime();
     DrilledServer.Seen seen;
-    try (DrilledServer server = DrilledServer.start(data, archives.key().text(), tools.servers())) {
+    try (DrilledServer server = DrilledServer.start(data, archives.key().text(), servers)) {
       seen = server.read();
     }
     DrilledServer.Seen expected =

@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
       "  raftkv dump --from /var/lib/raftkv/snapshots/snapshot-00000000000000001200.rkv --json"
     })
 final class DumpCommand implements Callable<Integer> {
-  private final Tools tools;
+  private final ToolContext tools;
 
   @ArgGroup(multiplicity = "1")
   private Location place = new Location();
@@ -66,7 +66,7 @@ final class DumpCommand implements Callable<Integer> {
 
   @Mixin private KeyOptions key = new KeyOptions();
 
-  DumpCommand(Tools tools) {
+  DumpCommand(ToolContext tools) {
     this.tools = tools;
   }
 

@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
       "  raftkv export --from monday.rkv --prefix team-a/ > keys.jsonl && kvcli import keys.jsonl"
     })
 final class ExportCommand implements Callable<Integer> {
-  private final Tools tools;
+  private final ToolContext tools;
   private final InstantSource clock;
 
   @Option(names = "--from", required = true, paramLabel = "PLACE", description = BackupOptions.FROM)
@@ -54,7 +54,7 @@ final class ExportCommand implements Callable<Integer> {
 
   @Mixin private BackupOptions archives = new BackupOptions();
 
-  ExportCommand(Tools tools, InstantSource clock) {
+  ExportCommand(ToolContext tools, InstantSource clock) {
     this.tools = tools;
     this.clock = clock;
   }

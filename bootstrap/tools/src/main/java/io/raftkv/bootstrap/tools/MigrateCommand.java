@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
       "  raftkv migrate /var/lib/raftkv"
     })
 final class MigrateCommand implements Callable<Integer> {
-  private final Tools tools;
+  private final ToolContext tools;
 
   @Parameters(
       paramLabel = "DATA_DIR",
@@ -40,7 +40,7 @@ final class MigrateCommand implements Callable<Integer> {
 
   @Mixin private KeyOptions key = new KeyOptions();
 
-  MigrateCommand(Tools tools) {
+  MigrateCommand(ToolContext tools) {
     this.tools = tools;
   }
 

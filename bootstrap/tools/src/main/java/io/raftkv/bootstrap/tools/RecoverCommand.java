@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "  raftkv recover --to-backup rescued.rkv n1/data n4/data"
     })
 final class RecoverCommand implements Callable<Integer> {
-  private final Tools tools;
+  private final ToolContext tools;
 
   @Parameters(
       paramLabel = "DATA_DIR",
@@ -80,7 +80,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Mixin private KeyOptions key = new KeyOptions();
 
-  RecoverCommand(Tools tools) {
+  RecoverCommand(ToolContext tools) {
     this.tools = tools;
   }
 

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
       "  ssh db1 cat backup.rkv | raftkv restore --from - --data-dir /var/lib/raftkv"
     })
 final class RestoreCommand implements Callable<Integer> {
-  private final Tools tools;
+  private final ToolContext tools;
 
   @Option(names = "--from", required = true, paramLabel = "PLACE", description = BackupOptions.FROM)
   private String from = "";
@@ -78,7 +78,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private BackupOptions archives = new BackupOptions();
 
-  RestoreCommand(Tools tools) {
+  RestoreCommand(ToolContext tools) {
     this.tools = tools;
   }
 

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * standard input and output together are a terminal, and native code would need a special
  * permission.
  */
-final class ShellTerminals implements Tools.Terminals {
+final class ShellTerminals implements ToolContext.Terminals {
   private static final int DEFAULT = 80;
   private static final int LEAST = 40;
   private static final Pattern SIZE = Pattern.compile("\\d+ (\\d+)\\s*");

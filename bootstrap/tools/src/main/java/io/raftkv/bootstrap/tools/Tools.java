@@ -2,20 +2,13 @@ package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.bootstrap.config.NodeVersion;
-import java.io.BufferedWriter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -40,32 +33,12 @@ public final class Tools {
           "doctor");
   private static final int WIDTH = 100;
 
-  private final InputStream in;
-  private final Writer out;
-  private final PrintStream err;
-  private final Terminals terminals;
+  private final ToolContext context;
   private final LocalServer.Source servers;
 
-  Tools(
-      InputStream in,
-      OutputStream out,
-      PrintStream err,
-      Terminals terminals,
-      LocalServer.Source servers) {
-    this.in = in;
-    this.out = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
-    this.err = err;
-    this.terminals = terminals;
+  Tools(ToolContext context, LocalServer.Source servers) {
+    this.context = context;
     this.servers = servers;
-  }
-
-  /** The terminals behind the standard streams. */
-  interface Terminals {
-    /** Returns the width of the terminal on standard error, in columns; empty if there is none. */
-    OptionalInt errorWidth();
-
-    /** Returns whether standard output is a terminal. */
-    boolean isOutput();
   }
 
   /** Returns whether the command line names a tool, not the server. */
@@ -81,7 +54,8 @@ public final class Tools {
   public static void main(String[] arguments, LocalServer.Source servers) {
     // Not System.out, which hides errors such as a closed pipe.
     OutputStream out = new FileOutputStream(FileDescriptor.out);
-    Tools tools = new Tools(System.in, out, System.err, new ShellTerminals(), servers);
+    Tools tools =
+        new Tools(new ToolContext(System.in, out, System.err, new ShellTerminals()), servers);
     System.exit(tools.run(arguments));
   }
 
@@ -89,15 +63,15 @@ public final class Tools {
   int run(String... arguments) {
     CommandLine line =
         new CommandLine(this)
-            .addSubcommand(new VerifyCommand(this))
-            .addSubcommand(new RestoreCommand(this))
-            .addSubcommand(BackupsCommand.line(this))
-            .addSubcommand(new ExportCommand(this, InstantSource.system()))
-            .addSubcommand(new DrillCommand(this))
-            .addSubcommand(new DumpCommand(this))
-            .addSubcommand(new MigrateCommand(this))
-            .addSubcommand(new RecoverCommand(this))
-            .addSubcommand(new DoctorCommand(this));
+            .addSubcommand(new VerifyCommand(context))
+            .addSubcommand(new RestoreCommand(context))
+            .addSubcommand(BackupsCommand.line(context))
+            .addSubcommand(new ExportCommand(context, InstantSource.system()))
+            .addSubcommand(new DrillCommand(context, servers))
+            .addSubcommand(new DumpCommand(context))
+            .addSubcommand(new MigrateCommand(context))
+            .addSubcommand(new RecoverCommand(context))
+            .addSubcommand(new DoctorCommand(context));
     help(line);
     line.setCaseInsensitiveEnumValuesAllowed(true);
     line.setExpandAtFiles(false); // a path may begin with @
@@ -109,23 +83,23 @@ public final class Tools {
                 .build());
     line.getSubcommands().values().forEach(Tools::help);
     line.getCommandSpec().version("RaftKV " + NodeVersion.current());
-    line.setOut(new PrintWriter(out));
-    line.setErr(new PrintWriter(err, true, StandardCharsets.UTF_8));
+    line.setOut(new PrintWriter(context.out()));
+    line.setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8));
     line.setParameterExceptionHandler(
         (wrong, _) -> {
           String name = wrong.getCommandLine().getCommandSpec().qualifiedName();
-          say(name, text(wrong) + "; see " + name + " --help");
+          context.say(name, text(wrong) + "; see " + name + " --help");
           return ToolException.USAGE;
         });
     line.setExecutionExceptionHandler(
         (thrown, command, _) -> {
           String name = command.getCommandSpec().qualifiedName();
           if (thrown instanceof ToolException fault) {
-            say(name, fault.text());
+            context.say(name, fault.text());
             return fault.exitCode();
           }
           if (thrown instanceof IOException fault) {
-            say(name, IoErrors.describe(fault));
+            context.say(name, IoErrors.describe(fault));
             return ToolException.FAILED;
           }
           throw thrown;
@@ -151,7 +125,7 @@ public final class Tools {
       return new CommandLine.RunLast().execute(parsed);
     } catch (OutOfMemoryError fault) {
       CommandLine.ParseResult last = parsed.subcommand();
-      say(
+      context.say(
           (last == null ? parsed : last).commandSpec().qualifiedName(),
           ToolException.ofMemory(fault).text());
       return ToolException.FAILED;
@@ -177,60 +151,7 @@ public final class Tools {
   }
 
   private int usage(CommandLine line) {
-    line.usage(err);
+    line.usage(context.err());
     return ToolException.USAGE;
-  }
-
-  /** Prints one line on standard error. */
-  void say(String command, String text) {
-    if (!text.isEmpty()) {
-      err.println(command + ": " + Quoted.line(text));
-      err.flush();
-    }
-  }
-
-  InputStream in() {
-    return in;
-  }
-
-  LocalServer.Source servers() {
-    return servers;
-  }
-
-  /** Returns standard output, as UTF-8. The caller flushes it. */
-  Writer out() {
-    return out;
-  }
-
-  void print(List<String> lines) {
-    try {
-      for (String line : lines) {
-        out.write(line + "\n");
-      }
-      out.flush();
-    } catch (IOException e) {
-      throw ToolException.ofOutput(e);
-    }
-  }
-
-  void flush() {
-    print(List.of());
-  }
-
-  /** Returns a progress bar for work that prints only at its end. */
-  TerminalProgress progress(String task) {
-    return new TerminalProgress(task, err, terminals::errorWidth, System::nanoTime);
-  }
-
-  /**
-   * Returns a progress bar for work that prints while it runs. The bar is hidden if standard output
-   * is a terminal too.
-   */
-  TerminalProgress progressBesideOutput(String task) {
-    return new TerminalProgress(
-        task,
-        err,
-        () -> terminals.isOutput() ? OptionalInt.empty() : terminals.errorWidth(),
-        System::nanoTime);
   }
 }

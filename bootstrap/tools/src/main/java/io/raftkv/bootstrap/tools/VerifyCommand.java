@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
       "  raftkv verify --data-dir /var/lib/raftkv --raft-dir /disk2/raft"
     })
 final class VerifyCommand implements Callable<Integer> {
-  private final Tools tools;
+  private final ToolContext tools;
 
   @Option(
       names = "--data-dir",
@@ -56,7 +56,7 @@ final class VerifyCommand implements Callable<Integer> {
 
   @Mixin private KeyOptions key = new KeyOptions();
 
-  VerifyCommand(Tools tools) {
+  VerifyCommand(ToolContext tools) {
     this.tools = tools;
   }
 

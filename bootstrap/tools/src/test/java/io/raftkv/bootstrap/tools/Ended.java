@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a tool that ran within this process. */
 record Ended(int code, String out, String err) {
-  static final Tools.Terminals NO_TERMINAL =
-      new Tools.Terminals() {
+  static final ToolContext.Terminals NO_TERMINAL =
+      new ToolContext.Terminals() {
         @Override
         public OptionalInt errorWidth() {
           return OptionalInt.empty();
@@ -45,10 +45,11 @@ record Ended(int code, String out, String err) {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Tools tools =
         new Tools(
-            new ByteArrayInputStream(in),
-            out,
-            new PrintStream(err, true, StandardCharsets.UTF_8),
-            NO_TERMINAL,
+            new ToolContext(
+                new ByteArrayInputStream(in),
+                out,
+                new PrintStream(err, true, StandardCharsets.UTF_8),
+                NO_TERMINAL),
             (_, _) -> NO_SERVER);
     int code = tools.run(arguments);
     return new Ended(

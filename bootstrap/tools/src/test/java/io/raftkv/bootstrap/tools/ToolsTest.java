@@ -224,10 +224,11 @@ final class ToolsTest {
         };
     int code =
         new Tools(
-                new ByteArrayInputStream(new byte[0]),
-                out,
-                new PrintStream(err, true, StandardCharsets.UTF_8),
-                Ended.NO_TERMINAL,
+                new ToolContext(
+                    new ByteArrayInputStream(new byte[0]),
+                    out,
+                    new PrintStream(err, true, StandardCharsets.UTF_8),
+                    Ended.NO_TERMINAL),
                 (_, _) -> Ended.NO_SERVER)
             .run("dump", "--data-dir", data.toString());
     assertEquals(1, code);

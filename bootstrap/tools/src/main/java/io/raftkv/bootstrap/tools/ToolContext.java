@@ -1,0 +1,89 @@
+package io.raftkv.bootstrap.tools;
+
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.PrintStream;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.OptionalInt;
+
+/** What every offline tool works with: the standard streams, and progress bars on a terminal. */
+final class ToolContext {
+  private final InputStream in;
+  private final Writer out;
+  private final PrintStream err;
+  private final Terminals terminals;
+
+  ToolContext(InputStream in, OutputStream out, PrintStream err, Terminals terminals) {
+    this.in = in;
+    this.out = new BufferedWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
+    this.err = err;
+    this.terminals = terminals;
+  }
+
+  /** The terminals behind the standard streams. */
+  interface Terminals {
+    /** Returns the width of the terminal on standard error, in columns; empty if there is none. */
+    OptionalInt errorWidth();
+
+    /** Returns whether standard output is a terminal. */
+    boolean isOutput();
+  }
+
+  /** Prints one line on standard error. */
+  void say(String command, String text) {
+    if (!text.isEmpty()) {
+      err.println(command + ": " + Quoted.line(text));
+      err.flush();
+    }
+  }
+
+  InputStream in() {
+    return in;
+  }
+
+  PrintStream err() {
+    return err;
+  }
+
+  /** Returns standard output, as UTF-8. The caller flushes it. */
+  Writer out() {
+    return out;
+  }
+
+  void print(List<String> lines) {
+    try {
+      for (String line : lines) {
+        out.write(line + "\n");
+      }
+      out.flush();
+    } catch (IOException e) {
+      throw ToolException.ofOutput(e);
+    }
+  }
+
+  void flush() {
+    print(List.of());
+  }
+
+  /** Returns a progress bar for work that prints only at its end. */
+  TerminalProgress progress(String task) {
+    return new TerminalProgress(task, err, terminals::errorWidth, System::nanoTime);
+  }
+
+  /**
+   * Returns a progress bar for work that prints while it runs. The bar is hidden if standard output
+   * is a terminal too.
+   */
+  TerminalProgress progressBesideOutput(String task) {
+    return new TerminalProgress(
+        task,
+        err,
+        () -> terminals.isOutput() ? OptionalInt.empty() : terminals.errorWidth(),
+        System::nanoTime);
+  }
+}
