@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Help.Ansi;
 
 /**
- * What every command of kvcli works with: the standard streams, the environment, the common options
+ * The context of every command of kvcli: the standard streams, the environment, the common options
  * and the connections to the servers.
  */
 final class CliContext {

@@ -8,8 +8,9 @@ import java.util.Locale;
 import java.util.TreeSet;
 
 /**
- * What a dump shows of a command about users, shards or two-phase commit. It has no password hashes
- * and no values. Scripts read these words, so they do not follow the names of the classes.
+ * A short description, for a dump, of a command about users, shards or two-phase commit. It has no
+ * password hashes and no values. Scripts read these words, so they do not follow the names of the
+ * classes.
  *
  * @param kind the kind of the command, in one word
  * @param object what the command concerns, as names and values

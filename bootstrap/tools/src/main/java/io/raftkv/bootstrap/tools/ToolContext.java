@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** What every offline tool works with: the standard streams, and progress bars on a terminal. */
+/** The context of every offline tool: the standard streams, and progress bars on a terminal. */
 final class ToolContext {
   private final InputStream in;
   private final Writer out;
