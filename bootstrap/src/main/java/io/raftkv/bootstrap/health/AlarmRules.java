@@ -3,7 +3,6 @@ package io.raftkv.bootstrap.health;
 import io.raftkv.application.api.Cluster.Member;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.StoreStatistics;
-import io.raftkv.bootstrap.access.SecretFingerprints;
 import io.raftkv.bootstrap.fault.AlarmCode;
 import io.raftkv.domain.command.CommandBatch;
 import java.time.Duration;
@@ -166,7 +165,7 @@ public final class AlarmRules {
       boolean differs =
           condition == null
               ? !member.answers() && otherSecret.contains(member.id())
-              : !SecretFingerprints.agree(mine, condition.secretMarks());
+              : !secretsAgree(mine, condition.secretMarks());
       if (differs) {
         others.add(member.id());
       }
@@ -180,6 +179,16 @@ public final class AlarmRules {
                 + Quorum.names(List.copyOf(others))
                 + ", so users are logged out when they change the node; set the same on all nodes,"
                 + " and restart those that you change");
+  }
+
+  /**
+   * Returns whether two nodes accept each other's tokens. The first secret signs, and all verify,
+   * so nodes agree while a secret is being replaced. A node without marks agrees with every other.
+   */
+  static boolean secretsAgree(List<String> mine, List<String> theirs) {
+    return mine.isEmpty()
+        || theirs.isEmpty()
+        || (theirs.contains(mine.getFirst()) && mine.contains(theirs.getFirst()));
   }
 
   /**

@@ -1,14 +1,13 @@
 package io.raftkv.bootstrap.health;
 
 import io.raftkv.application.api.Alarm;
+import io.raftkv.application.port.ServerLog;
 import io.raftkv.bootstrap.fault.AlarmCode;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Alarms {
-  private static final Logger LOG = LogManager.getLogger(Alarms.class);
-
   private final InstantSource clock;
+  private final ServerLog log;
   private final Map<AlarmCode, Alarm> raised = new EnumMap<>(AlarmCode.class); // guarded by this
 
   /** Creates a list without any alarm. */
-  public Alarms(InstantSource clock) {
+  public Alarms(InstantSource clock, ServerLog log) {
     this.clock = clock;
+    this.log = log;
   }
 
   /**
@@ -38,12 +37,12 @@ public final class Alarms {
       long since = known == null ? clock.millis() : known.sinceMillis();
       raised.put(code, new Alarm(code.code(), message, since));
       if (known == null && over != null) {
-        LOG.warn("{} (alarm {})", message, code.code());
+        log.warn(Alarms.class, message + " (alarm " + code.code() + ")");
       }
     } else if (known != null) {
       raised.remove(code);
       if (over != null) {
-        LOG.info("{} (alarm {} is over)", over, code.code());
+        log.info(Alarms.class, over + " (alarm " + code.code() + " is over)");
       }
     }
   }

@@ -14,6 +14,7 @@ import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.health.AlarmRules;
 import io.raftkv.bootstrap.health.Alarms;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
+import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.BackupMeters;
 import io.raftkv.bootstrap.metrics.DiskMeters;
 import io.raftkv.bootstrap.tls.NodeTls;
@@ -73,7 +74,7 @@ final class AlarmMonitor {
     this.connections = connections;
     this.backups = backups;
     this.clock = clock;
-    this.alarms = new Alarms(clock);
+    this.alarms = new Alarms(clock, new Log4jServerLog());
     this.judge = new AlarmRules(alarms, configuration.electionTimeout());
   }
 

@@ -1,14 +1,17 @@
 package io.raftkv.bootstrap.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Alarm;
 import io.raftkv.application.api.Cluster.Member;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.bootstrap.fault.AlarmCode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -17,7 +20,9 @@ final class AlarmRulesTest {
   private static final Instant BEGIN = Instant.parse("2026-12-22T08:00:00Z");
 
   private Instant now = BEGIN;
-  private final Alarms alarms = new Alarms(() -> now);
+  private final List<String> lines = new ArrayList<>();
+  private final Alarms alarms =
+      new Alarms(() -> now, (level, _, text, _) -> lines.add(level + " " + text));
   private final AlarmRules judge = new AlarmRules(alarms, Duration.ofSeconds(1));
 
   private static StoreStatistics store(long megabytes) {
@@ -154,5 +159,26 @@ final class AlarmRulesTest {
     assertEquals("state_differs clock_wrong", codes());
     judge.comparison(0, 1_000);
     assertEquals("", codes());
+  }
+
+  @Test
+  void nodesAgreeIfEachAcceptsTheTokensOfTheOther() {
+    assertTrue(AlarmRules.secretsAgree(List.of("a"), List.of("a", "b")));
+    assertTrue(AlarmRules.secretsAgree(List.of("b", "a"), List.of("a", "b")));
+    assertFalse(AlarmRules.secretsAgree(List.of("a"), List.of("b", "a")));
+    assertFalse(AlarmRules.secretsAgree(List.of("a"), List.of("b")));
+    assertTrue(AlarmRules.secretsAgree(List.of("a"), List.of()), "the other checks no credentials");
+  }
+
+  @Test
+  void anAlarmIsLoggedWhenItBeginsAndWhenItEnds() {
+    alarms.set(AlarmCode.NO_LEADER, "first");
+    alarms.set(AlarmCode.NO_LEADER, "second");
+    alarms.set(AlarmCode.NO_LEADER, null);
+    assertEquals(
+        List.of(
+            "WARN first (alarm no_leader)",
+            "INFO the cluster has a leader again (alarm no_leader is over)"),
+        lines);
   }
 }

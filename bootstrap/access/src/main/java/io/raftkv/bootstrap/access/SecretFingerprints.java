@@ -39,14 +39,4 @@ public final class SecretFingerprints {
     }
     return marks;
   }
-
-  /**
-   * Returns whether two nodes accept each other's tokens. The first secret signs, and all verify,
-   * so nodes agree while a secret is being replaced. A node without marks agrees with every other.
-   */
-  public static boolean agree(List<String> mine, List<String> theirs) {
-    return mine.isEmpty()
-        || theirs.isEmpty()
-        || (theirs.contains(mine.getFirst()) && mine.contains(theirs.getFirst()));
-  }
 }
