@@ -35,6 +35,9 @@ module io.raftkv.application {
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
       io.raftkv.testkit;
+  exports io.raftkv.application.health to
+      io.raftkv.bootstrap,
+      io.raftkv.bootstrap.tools;
   exports io.raftkv.application.lock to
       io.raftkv.testkit;
   exports io.raftkv.application.rooted to

@@ -1,3 +1,3 @@
-/** The health of a node, judged by the progress of its parts. */
+/** The probes of the JVM's heap and of the log's disk. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.bootstrap.health;

@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.NodeStatusProvider;
-import io.raftkv.bootstrap.fault.AlarmCode;
+import io.raftkv.application.health.AlarmCode;
 
 /** The metrics of the node's health, as in /ready and /health, and of its alarms. */
 public final class HealthGauges {

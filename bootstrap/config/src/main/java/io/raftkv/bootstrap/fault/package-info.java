@@ -1,3 +1,3 @@
-/** Problems in the words of operators: failures outside the program, and the kinds of alarms. */
+/** Failures outside the program, in the words of operators. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.bootstrap.fault;

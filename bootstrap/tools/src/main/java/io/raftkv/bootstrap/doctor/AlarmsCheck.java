@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.doctor;
 
-import io.raftkv.bootstrap.fault.AlarmCode;
+import io.raftkv.application.health.AlarmCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,7 @@
-package io.raftkv.bootstrap.health;
+package io.raftkv.application.health;
 
 import io.raftkv.application.api.Alarm;
 import io.raftkv.application.port.ServerLog;
-import io.raftkv.bootstrap.fault.AlarmCode;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.EnumMap;

@@ -1,4 +1,4 @@
-package io.raftkv.bootstrap.health;
+package io.raftkv.application.health;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;

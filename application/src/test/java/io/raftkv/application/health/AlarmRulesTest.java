@@ -1,4 +1,4 @@
-package io.raftkv.bootstrap.health;
+package io.raftkv.application.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,7 +8,6 @@ import io.raftkv.application.api.Alarm;
 import io.raftkv.application.api.Cluster.Member;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.StoreStatistics;
-import io.raftkv.bootstrap.fault.AlarmCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package io.raftkv.bootstrap.fault;
+package io.raftkv.application.health;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

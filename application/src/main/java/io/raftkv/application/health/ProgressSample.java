@@ -1,4 +1,4 @@
-package io.raftkv.bootstrap.health;
+package io.raftkv.application.health;
 
 /**
  * The progress of a node's parts at one moment.

@@ -1,4 +1,4 @@
-package io.raftkv.bootstrap.health;
+package io.raftkv.application.health;
 
 import io.raftkv.application.api.Cluster.Member;
 import java.util.List;

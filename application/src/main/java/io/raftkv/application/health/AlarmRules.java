@@ -1,9 +1,8 @@
-package io.raftkv.bootstrap.health;
+package io.raftkv.application.health;
 
 import io.raftkv.application.api.Cluster.Member;
 import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.StoreStatistics;
-import io.raftkv.bootstrap.fault.AlarmCode;
 import io.raftkv.domain.command.CommandBatch;
 import java.time.Duration;
 import java.time.Instant;
