@@ -254,8 +254,6 @@ final class WallsTest {
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.node.GroupFactory")
         .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.node.ReplicaHost") // shards stop together
-        .and()
         .doNotHaveFullyQualifiedName("io.raftkv.client.ClientThreads")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.client.testing.FakeRaftKv")

@@ -372,7 +372,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
             || info.members().address(identity.nodeId()) == null);
   }
 
-  /** Returns whether this node joined the group later, as every node with a new disk does. */
+  @Override
   public boolean wasAdmitted() {
     return identity.incarnation().wasAdmitted();
   }

@@ -40,6 +40,12 @@ public interface Replication {
   /** Returns the clock that stamps the log while this node leads. */
   InstantSource clock();
 
+  /**
+   * Returns whether this node joined the group after its creation, as every node with a new disk
+   * does. Such a node may have voted with files that it no longer has.
+   */
+  boolean wasAdmitted();
+
   /** Returns how this node takes part now. */
   Participation participation();
 

@@ -64,6 +64,11 @@ public final class StandaloneReplication implements Replication {
   }
 
   @Override
+  public boolean wasAdmitted() {
+    return false;
+  }
+
+  @Override
   public Participation participation() {
     return new Participation(
         false, null, log.obstacle() == Refusal.LOG_FAILED, false, 0, 0, 0, false);

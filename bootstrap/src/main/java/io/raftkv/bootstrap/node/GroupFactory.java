@@ -4,10 +4,10 @@ import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.adapters.raft.NetworkOptions;
 import io.raftkv.adapters.raft.PeerNetwork;
+import io.raftkv.adapters.raft.PeerShardTransport;
 import io.raftkv.adapters.raft.PeerTls;
 import io.raftkv.adapters.raft.RaftGroup;
 import io.raftkv.adapters.raft.RaftOptions;
-import io.raftkv.adapters.raft.RemovalCheck;
 import io.raftkv.adapters.raft.StartMode;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.cipher.DataKeys;
@@ -24,6 +24,9 @@ import io.raftkv.application.port.Replication;
 import io.raftkv.application.service.CommitOptions;
 import io.raftkv.application.service.StandaloneCluster;
 import io.raftkv.application.service.StandaloneReplication;
+import io.raftkv.application.shard.RangeFeedServer;
+import io.raftkv.application.shard.ShardServer;
+import io.raftkv.application.visit.ShardTransport;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.HostPort;
@@ -31,6 +34,7 @@ import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
+import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.LeaseMeters;
 import io.raftkv.bootstrap.metrics.RaftMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
@@ -44,10 +48,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +62,7 @@ import org.jspecify.annotations.Nullable;
  * groups share: the connections to other nodes, and the thread that sends changes to watchers.
  */
 @Singleton
-final class GroupFactory implements AutoCloseable {
+final class GroupFactory implements ReplicaFactory, AutoCloseable {
   /** The largest number of writes that wait for the log. Beyond it, callers are refused at once. */
   private static final int QUEUE_COMMANDS_MAX = 20_000;
 
@@ -69,7 +75,11 @@ final class GroupFactory implements AutoCloseable {
    */
   private static final long SHARD_BATCH_BYTES = 512 << 10;
 
+  /** The number of shards that are opened or removed at the same time. */
+  private static final int SLOW_THREADS = 4;
+
   private final Configuration configuration;
+  private final boolean inCluster;
   private final DataKeys keys;
   private final HeapBudget heap;
   private final MeterRegistry registry;
@@ -98,6 +108,7 @@ final class GroupFactory implements AutoCloseable {
       Lazy<NodeState> status,
       LatestCondition condition) {
     this.configuration = configuration;
+    this.inCluster = configuration.value(Settings.RAFT_ENABLED);
     this.keys = keys;
     this.heap = heap;
     this.registry = registry;
@@ -116,8 +127,7 @@ final class GroupFactory implements AutoCloseable {
    */
   @Nullable String objection() {
     Path data = configuration.value(Settings.DATA_DIR);
-    return !configuration.value(Settings.RAFT_ENABLED)
-            && Files.exists(MemberSnapshots.memberFile(data))
+    return !inCluster && Files.exists(MemberSnapshots.memberFile(data))
         ? StartupErrors.ofMember(data)
         : null;
   }
@@ -128,7 +138,7 @@ final class GroupFactory implements AutoCloseable {
     Group group =
         new Group(
             options(retention(), configuration.value(Settings.WAL_BATCH_BYTES)),
-            configuration.value(Settings.RAFT_ENABLED) ? _ -> raft() : this::standalone,
+            inCluster ? _ -> raft() : this::standalone,
             cache,
             clock,
             watching,
@@ -140,12 +150,42 @@ final class GroupFactory implements AutoCloseable {
   }
 
   /**
-   * Creates the group of a shard, which shares the memory of the first one.
-   *
-   * @param founders the first members if this node creates the group with them; else empty
-   * @param shards the number of shards on this node, which all replay their logs at a start
+   * Creates the host of this node's replicas. In a cluster it answers the other nodes' requests.
    */
-  Group create(long shard, Map<String, String> founders, int shards) {
+  ReplicaHost createHost(Group first) {
+    PeerShardTransport peers = inCluster ? network().visits() : null;
+    ReplicaHost host =
+        new ReplicaHost(
+            first,
+            new HostOptions(
+                configuration.value(Settings.NODE_ID),
+                retention(),
+                heap.quotaBytes(configuration),
+                shardsMax(),
+                shardEntryBytes()),
+            folders(),
+            this,
+            peers == null ? ShardTransport.NONE : peers,
+            hostThreads(),
+            System::nanoTime,
+            new Log4jServerLog());
+    if (peers != null) {
+      peers.receive(new ShardServer(host, new RangeFeedServer(host, watching))::answer);
+    }
+    return host;
+  }
+
+  private static ReplicaHost.Threads hostThreads() {
+    return new ReplicaHost.Threads(
+        Executors.newFixedThreadPool(
+            SLOW_THREADS, Thread.ofPlatform().name("raftkv-replicas").daemon().factory()),
+        Executors.newSingleThreadScheduledExecutor(
+            task -> Thread.ofPlatform().name("raftkv-waiting").daemon().unstarted(task)),
+        task -> Thread.ofVirtual().start(task));
+  }
+
+  @Override
+  public Group create(long shard, Map<String, String> initialMembers, int shards) {
     Retention whole = retention();
     long parts = 1L + shards;
     Group group =
@@ -153,7 +193,7 @@ final class GroupFactory implements AutoCloseable {
             options(
                 new Retention(whole.revisions(), whole.bytes() / parts, whole.imageBytes() / parts),
                 Math.min(configuration.value(Settings.WAL_BATCH_BYTES), SHARD_BATCH_BYTES)),
-            _ -> raft(shard, founders),
+            _ -> raft(shard, initialMembers),
             new NoPointReadCache(),
             clock,
             watching,
@@ -186,7 +226,7 @@ final class GroupFactory implements AutoCloseable {
     return "shard-" + shard;
   }
 
-  int shardEntryBytes() {
+  private int shardEntryBytes() {
     return Math.toIntExact(
         Math.max(SHARD_BATCH_BYTES, configuration.value(Settings.MAX_REQUEST_SIZE))
             + SHARD_BATCH_BYTES);
@@ -200,9 +240,9 @@ final class GroupFactory implements AutoCloseable {
     return Runtime.getRuntime().maxMemory() / 2 / shardEntryBytes();
   }
 
-  /** Returns a way to find out whether the shard goes on without this node. */
-  RemovalCheck dismissalFrom(long shard) {
-    return network().dismissalFrom(nameOf(shard));
+  @Override
+  public Predicate<Collection<String>> removalCheck(long shard) {
+    return network().dismissalFrom(nameOf(shard))::isConfirmedBy;
   }
 
   /** Returns the guard that observes all groups. */
@@ -210,7 +250,7 @@ final class GroupFactory implements AutoCloseable {
     return guard;
   }
 
-  ShardFolders folders() {
+  private ShardFolders folders() {
     return new ShardFolders(configuration.value(Settings.DATA_DIR), configuration.raftFolder());
   }
 
@@ -220,16 +260,11 @@ final class GroupFactory implements AutoCloseable {
   }
 
   /** Returns the memory that all groups together may use for history. */
-  Retention retention() {
+  private Retention retention() {
     return new Retention(
         configuration.value(Settings.HISTORY_REVISIONS),
         heap.historyBytes(configuration),
         heap.imageBytes());
-  }
-
-  /** Returns the memory that the keys of all groups together may use. */
-  long quotaBytes() {
-    return heap.quotaBytes(configuration);
   }
 
   private GroupOptions options(Retention retention, long batchBytes) {
@@ -308,7 +343,7 @@ final class GroupFactory implements AutoCloseable {
         entryBytesMax);
   }
 
-  PeerNetwork network() {
+  private PeerNetwork network() {
     PeerNetwork known = network;
     if (known == null) {
       HostPort address = configuration.value(Settings.RAFT_ADDR);

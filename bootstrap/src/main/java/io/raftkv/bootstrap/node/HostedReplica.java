@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.LogStart;
+import io.raftkv.application.port.ServerLog;
 import io.raftkv.domain.shard.Shard;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,8 +15,6 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@link #look}, which hands one slow step at a time to an executor. Any thread may call the other
  * methods.
  */
-final class HostedReplica {
-  private static final Logger LOG = LogManager.getLogger(HostedReplica.class);
-
+public final class HostedReplica {
   /** The pause after a failure, and between two questions about this node's membership. */
   private static final Duration AGAIN = Duration.ofSeconds(3);
 
@@ -34,11 +31,12 @@ final class HostedReplica {
 
   private final long id;
   private final String nodeId;
-  private final ShardFolders folders;
+  private final ReplicaFiles files;
   private final Function<Map<String, String>, Group> creation;
   private final Predicate<Collection<String>> dismissal;
   private final Executor slow;
   private final LongSupplier nanoTime;
+  private final ServerLog log;
   private volatile @Nullable Group group;
   private volatile boolean busy; // hands the plain fields from one thread to the next
   private volatile boolean starting;
@@ -57,42 +55,44 @@ final class HostedReplica {
    * @param creation creates the group with these first members, or with none to join it
    * @param dismissal asks the nodes at these addresses whether the group goes on without this node
    */
-  HostedReplica(
+  public HostedReplica(
       long id,
       String nodeId,
-      ShardFolders folders,
+      ReplicaFiles files,
       Function<Map<String, String>, Group> creation,
       Predicate<Collection<String>> dismissal,
       Executor slow,
-      LongSupplier nanoTime) {
+      LongSupplier nanoTime,
+      ServerLog log) {
     this.id = id;
     this.nodeId = nodeId;
-    this.folders = folders;
+    this.files = files;
     this.creation = creation;
     this.dismissal = dismissal;
     this.slow = slow;
     this.nanoTime = nanoTime;
+    this.log = log;
     this.dueNanos = nanoTime.getAsLong();
   }
 
   /** Returns the group; null while it is not open. */
-  @Nullable Group group() {
+  public @Nullable Group group() {
     return group;
   }
 
   /** Returns whether the replica was on disk at the node's start, and is still catching up. */
-  boolean isStarting() {
+  public boolean isStarting() {
     return starting;
   }
 
   /** Returns whether the files are deleted. The object has no further use then. */
-  boolean isGone() {
+  public boolean isGone() {
     return gone;
   }
 
   /** Opens a replica that is on disk, without the table: the others may need its vote. */
-  void resume() {
-    if (folders.hasMember(id)) {
+  public void resume() {
+    if (files.hasMember(id)) {
       starting = true;
       begin(() -> open(Map.of()));
     }
@@ -105,7 +105,7 @@ final class HostedReplica {
    *     more
    * @param isUntouched whether this node is sure that it has lost no files of the shard
    */
-  void look(@Nullable Shard shard, boolean isUntouched) {
+  public void look(@Nullable Shard shard, boolean isUntouched) {
     if (busy || gone) {
       return;
     }
@@ -124,7 +124,7 @@ final class HostedReplica {
         isWanted
             && shard.stage() == Shard.Stage.FILLING
             && shard.attempt() == 0
-            && (isUntouched || folders.hasMember(id));
+            && (isUntouched || files.hasMember(id));
     if (!isWanted || open == null || !shard.isLive() || founds) {
       starting = false;
     }
@@ -167,9 +167,14 @@ final class HostedReplica {
     busy = true;
     slow.execute(
         () -> {
-          PeriodicTasks.run(step);
-          dueNanos = nanoTime.getAsLong() + AGAIN.toNanos();
-          busy = false;
+          try {
+            step.run();
+          } catch (RuntimeException e) {
+            log.error(HostedReplica.class, "a periodic task failed; it runs again", e);
+          } finally {
+            dueNanos = nanoTime.getAsLong() + AGAIN.toNanos();
+            busy = false;
+          }
         });
   }
 
@@ -192,19 +197,22 @@ final class HostedReplica {
         trouble = null;
         ledNanos = nanoTime.getAsLong();
         group = next;
-        LOG.info("opened shard {}", id);
+        log.info(HostedReplica.class, "opened shard " + id);
         return;
       }
       if (!stopped && !Objects.equals(why, trouble)) {
-        LOG.error(
-            "shard {} cannot be opened; this node asks the others for its keys, and keeps trying."
-                + " To get a new replica, move the shard to another node. The cause: {}",
-            id,
-            why);
+        log.error(
+            HostedReplica.class,
+            "shard "
+                + id
+                + " cannot be opened; this node asks the others for its keys, and keeps trying."
+                + " To get a new replica, move the shard to another node. The cause: "
+                + why,
+            null);
       }
     }
     trouble = why;
-    close(next);
+    close(next, log);
   }
 
   private void leave() {
@@ -212,16 +220,20 @@ final class HostedReplica {
     starting = false;
     close();
     try {
-      folders.delete(id);
+      files.delete(id);
       gone = true;
-      LOG.info("removed the files of shard {}, which has ended or goes on without them", id);
+      log.info(
+          HostedReplica.class,
+          "removed the files of shard " + id + ", which has ended or goes on without them");
     } catch (IOException e) {
-      LOG.warn("the files of shard {} could not be deleted; trying again: {}", id, e.toString());
+      log.warn(
+          HostedReplica.class,
+          "the files of shard " + id + " could not be deleted; trying again: " + e);
     }
   }
 
   /** Closes the group for good, and keeps its files. Blocks. */
-  synchronized void stop() {
+  public synchronized void stop() {
     stopped = true;
     close();
   }
@@ -231,17 +243,18 @@ final class HostedReplica {
     group = null;
     if (open != null) {
       open.watches().stop();
-      close(open);
+      close(open, log);
     }
   }
 
   /** Closes the queue of writes and the log of a group. Blocks. */
-  static void close(Group group) {
+  static void close(Group group, ServerLog log) {
     group.commit().close();
     try {
       group.replication().log().close();
     } catch (IOException e) {
-      LOG.error("the log was not closed cleanly; the next start recovers it", e);
+      log.error(
+          HostedReplica.class, "the log was not closed cleanly; the next start recovers it", e);
     }
   }
 }

@@ -1,26 +1,18 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.adapters.raft.PeerShardTransport;
-import io.raftkv.adapters.raft.RaftGroup;
 import io.raftkv.application.access.TenantQuotas;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.port.ServerLog;
 import io.raftkv.application.shard.LocalReplicas;
-import io.raftkv.application.shard.RangeFeedServer;
 import io.raftkv.application.shard.ShardClient;
-import io.raftkv.application.shard.ShardServer;
 import io.raftkv.application.shard.ShardedStatistics;
 import io.raftkv.application.visit.ShardTransport;
-import io.raftkv.bootstrap.config.Configuration;
-import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardMap;
 import io.raftkv.domain.state.Retention;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -28,59 +20,68 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
-import org.apache.logging.log4j.LogManager;
-import org.apache.logging.log4j.Logger;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The groups of this node: the first one, and one for each shard that it holds. One thread calls
  * {@link #look}; any thread may call the other methods.
  */
-@Singleton
-final class ReplicaHost implements LocalReplicas {
-  private static final Logger LOG = LogManager.getLogger(ReplicaHost.class);
-
-  /** The number of shards that are opened or removed at the same time. */
-  private static final int SLOW_THREADS = 4;
-
+public final class ReplicaHost implements LocalReplicas {
   private final Group first;
-  private final GroupFactory factory;
+  private final HostOptions options;
+  private final ReplicaFiles files;
+  private final ReplicaFactory factory;
+  private final Threads threads;
+  private final LongSupplier nanoTime;
+  private final ServerLog log;
   private final ShardClient distant;
-  private final String nodeId;
   private final TenantQuotas tenants;
   private final Map<Long, HostedReplica> shards = new ConcurrentHashMap<>();
-  private final ExecutorService slow =
-      Executors.newFixedThreadPool(
-          SLOW_THREADS, Thread.ofPlatform().name("raftkv-replicas").daemon().factory());
 
   /** The shards in which this node may have voted with files that it no longer has. */
   private final Set<Long> touched = ConcurrentHashMap.newKeySet();
 
-  private final ScheduledExecutorService waiting =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> Thread.ofPlatform().name("raftkv-waiting").daemon().unstarted(task));
   private volatile boolean hasResumed;
   private volatile boolean knowsTable;
   private boolean wasFull;
   private boolean stopped; // guarded by this
 
-  @Inject
-  ReplicaHost(Group first, GroupFactory factory, Configuration configuration) {
+  /**
+   * The executors of a host. {@link ReplicaHost#stop} shuts the first two down.
+   *
+   * @param slow opens and removes replicas; its tasks block
+   * @param waiting see {@link LocalReplicas#waiting}
+   * @param parallel starts each task at once, so that all groups stop within the time of one
+   */
+  public record Threads(
+      ExecutorService slow, ScheduledExecutorService waiting, Executor parallel) {}
+
+  /** Creates a host, which touches no file before the first {@link #look}. */
+  public ReplicaHost(
+      Group first,
+      HostOptions options,
+      ReplicaFiles files,
+      ReplicaFactory factory,
+      ShardTransport transport,
+      Threads threads,
+      LongSupplier nanoTime,
+      ServerLog log) {
     this.first = first;
+    this.options = options;
+    this.files = files;
     this.factory = factory;
+    this.threads = threads;
+    this.nanoTime = nanoTime;
+    this.log = log;
     this.tenants =
         new TenantQuotas(first.stateMachine(), shard -> ShardedStatistics.memoryBytes(this, shard));
-    this.nodeId = configuration.value(Settings.NODE_ID);
-    PeerShardTransport visits =
-        configuration.value(Settings.RAFT_ENABLED) ? factory.network().visits() : null;
-    this.distant = new ShardClient(this, nodeId, visits == null ? ShardTransport.NONE : visits);
-    if (visits != null) {
-      visits.receive(new ShardServer(this, new RangeFeedServer(this, factory.watching()))::answer);
-    }
+    this.distant = new ShardClient(this, options.nodeId(), transport);
   }
 
   @Override
@@ -102,26 +103,27 @@ final class ReplicaHost implements LocalReplicas {
 
   @Override
   public ScheduledExecutorService waiting() {
-    return waiting;
+    return threads.waiting();
   }
 
   @Override
   public int entryBytesMax() {
-    return factory.shardEntryBytes();
+    return options.entryBytesMax();
   }
 
-  TenantQuotas tenants() {
+  /** Returns the quotas of tenants, which count their keys in all groups. */
+  public TenantQuotas tenants() {
     return tenants;
   }
 
   /** Returns the groups of all shards that this node has opened. */
-  List<Group> shards() {
+  public List<Group> shards() {
     return shards.values().stream().map(HostedReplica::group).filter(Objects::nonNull).toList();
   }
 
   /** Returns whether this node is to have the shard. */
   private boolean isWanted(Shard shard) {
-    return shard.replicas().containsKey(nodeId);
+    return shard.replicas().containsKey(options.nodeId());
   }
 
   /**
@@ -129,7 +131,7 @@ final class ReplicaHost implements LocalReplicas {
    * rolling restart must not go on before the replicas on disk have caught up. Later, no shard
    * counts: other nodes answer for a replica that cannot.
    */
-  @Nullable String obstacle() {
+  public @Nullable String obstacle() {
     noteTable();
     for (Shard shard : map().live()) {
       HostedReplica hosted = shards.get(shard.id());
@@ -143,7 +145,7 @@ final class ReplicaHost implements LocalReplicas {
   /** Notes the moment at which the table has caught up. */
   private void noteTable() {
     if (!knowsTable && first.readGate().hasCaughtUp()) {
-      if (first.replication() instanceof RaftGroup raft && raft.wasAdmitted()) {
+      if (first.replication().wasAdmitted()) {
         map().all().forEach(shard -> touched.add(shard.id())); // the disk may be a new one
       }
       knowsTable = true;
@@ -151,12 +153,12 @@ final class ReplicaHost implements LocalReplicas {
   }
 
   /** Returns whether a shard can only go on after a restart of the process. */
-  boolean needsRestart() {
+  public boolean needsRestart() {
     return shards().stream().anyMatch(group -> group.replication().participation().needsRestart());
   }
 
   /** Opens the groups of new shards, removes those that are gone, and shares the memory. Blocks. */
-  synchronized void look() {
+  public synchronized void look() {
     if (stopped) {
       return;
     }
@@ -187,7 +189,7 @@ final class ReplicaHost implements LocalReplicas {
   private void resume() {
     try {
       // All are known before the first one opens, so that each gets its part of the history.
-      factory.folders().recover().stream().map(this::host).toList().forEach(HostedReplica::resume);
+      files.recover().stream().map(this::host).toList().forEach(HostedReplica::resume);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -200,28 +202,32 @@ final class ReplicaHost implements LocalReplicas {
         _ ->
             new HostedReplica(
                 id,
-                nodeId,
-                factory.folders(),
+                options.nodeId(),
+                files,
                 founders -> factory.create(id, founders, shards.size()),
-                factory.dismissalFrom(id)::isConfirmedBy,
-                slow,
-                System::nanoTime));
+                factory.removalCheck(id),
+                threads.slow(),
+                nanoTime,
+                log));
   }
 
   private void hostWanted(ShardMap table) {
     boolean isFull = false;
     for (Shard shard : table.all()) {
       if (isWanted(shard) && !shards.containsKey(shard.id())) {
-        isFull = shards.size() >= factory.shardsMax();
+        isFull = shards.size() >= options.shardsMax();
         if (!isFull) {
           var _ = host(shard.id());
         }
       }
     }
     if (isFull && !wasFull) {
-      LOG.error(
-          "this node has {} shards, and no memory for more; raise its -Xmx, or add nodes",
-          shards.size());
+      log.error(
+          ReplicaHost.class,
+          "this node has "
+              + shards.size()
+              + " shards, and no memory for more; raise its -Xmx, or add nodes",
+          null);
     }
     wasFull = isFull;
   }
@@ -254,7 +260,7 @@ final class ReplicaHost implements LocalReplicas {
       used += used(group);
       history += group.stateMachine().keySpace().historyBytes();
     }
-    Retention whole = factory.retention();
+    Retention whole = options.retention();
     for (Map.Entry<Group, Long> quota : all.entrySet()) {
       Group group = quota.getKey();
       double share = 0.5 / all.size() + (used == 0 ? 0 : 0.5 * used(group) / used);
@@ -264,7 +270,7 @@ final class ReplicaHost implements LocalReplicas {
               whole.revisions(),
               (long) (whole.bytes() * share),
               Math.max((long) (whole.imageBytes() * share), whole.imageBytes() - ofOthers)),
-          Math.clamp(factory.quotaBytes() - (used - used(group)), 0, quota.getValue()));
+          Math.clamp(options.quotaBytes() - (used - used(group)), 0, quota.getValue()));
     }
   }
 
@@ -274,33 +280,40 @@ final class ReplicaHost implements LocalReplicas {
 
   /** Runs an action for all groups at the same time, and waits for the end. */
   private <T> void each(Collection<T> others, Consumer<T> action, Consumer<Group> forFirst) {
-    List<Thread> threads = new ArrayList<>();
-    for (T other : others) {
-      threads.add(Thread.ofVirtual().start(() -> action.accept(other)));
+    List<T> all = List.copyOf(others);
+    CountDownLatch done = new CountDownLatch(all.size());
+    for (T other : all) {
+      Runnable task =
+          () -> {
+            try {
+              action.accept(other);
+            } finally {
+              done.countDown();
+            }
+          };
+      threads.parallel().execute(task);
     }
     forFirst.accept(first);
     try {
-      for (Thread thread : threads) {
-        thread.join();
-      }
+      done.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   /** Transfers the leadership of all groups before a stop. Blocks for three seconds at most. */
-  void handOver() {
+  public void handOver() {
     Consumer<Group> handOver = group -> group.replication().handOver();
     each(shards(), handOver, handOver);
   }
 
   /** Closes all groups. Blocks. */
-  void stop() {
+  public void stop() {
     synchronized (this) {
       stopped = true;
     }
-    slow.shutdownNow();
-    each(shards.values(), HostedReplica::stop, HostedReplica::close);
-    waiting.shutdown();
+    threads.slow().shutdownNow();
+    each(shards.values(), HostedReplica::stop, group -> HostedReplica.close(group, log));
+    threads.waiting().shutdown();
   }
 }

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The files of this node's shards. Each shard has a folder for snapshots and one for its log. */
-record ShardFolders(Path dataFolder, Path raftFolder) {
+record ShardFolders(Path dataFolder, Path raftFolder) implements ReplicaFiles {
   private static final String SHARDS = "shards";
 
   /** The suffix of a folder whose deletion has begun. */
@@ -26,15 +26,13 @@ record ShardFolders(Path dataFolder, Path raftFolder) {
     return raftFolder.resolve(SHARDS).resolve(Long.toString(shard));
   }
 
-  /** Returns whether this node has ever become a member of the shard's group with these files. */
-  boolean hasMember(long shard) {
+  @Override
+  public boolean hasMember(long shard) {
     return Files.exists(MemberSnapshots.memberFile(data(shard)));
   }
 
-  /**
-   * Finishes the deletions that a crash has interrupted, and returns the shards that have files.
-   */
-  Set<Long> recover() throws IOException {
+  @Override
+  public Set<Long> recover() throws IOException {
     for (long shard : ids(dataFolder, REMOVED)) {
       delete(shard);
     }
@@ -54,8 +52,8 @@ record ShardFolders(Path dataFolder, Path raftFolder) {
     return ids;
   }
 
-  /** Deletes the files of a shard. The membership goes first, so half a replica never votes. */
-  void delete(long shard) throws IOException {
+  @Override
+  public void delete(long shard) throws IOException {
     Path removed = data(shard).resolveSibling(shard + REMOVED);
     if (Files.exists(data(shard))) {
       deleteTree(removed);

@@ -36,6 +36,12 @@ final class ShardModule {
 
   @Provides
   @Singleton
+  static ReplicaHost host(Group first, GroupFactory factory) {
+    return factory.createHost(first);
+  }
+
+  @Provides
+  @Singleton
   static RangeTransferWorker mover(ReplicaHost groups) {
     return new RangeTransferWorker(
         groups, SETTLING, LogManager.getLogger(RangeTransferWorker.class)::info);

@@ -22,6 +22,7 @@ import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.port.Replication;
 import io.raftkv.application.service.CommitOptions;
 import io.raftkv.bootstrap.health.DiskLatency;
+import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.RaftMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.metrics.WatchMeters;
@@ -45,7 +46,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A replica keeps its files while its group may count on them, and never votes after a loss. */
+/**
+ * A replica keeps its files while its group may count on them, and never votes after a loss. These
+ * tests use real files and Ratis, so they cannot be in the application.
+ */
 final class HostedReplicaTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
 
@@ -84,7 +88,14 @@ final class HostedReplicaTest {
 
   private HostedReplica host() {
     return new HostedReplica(
-        1, "n1", folders, this::create, _ -> dismissed, Runnable::run, () -> nanos);
+        1,
+        "n1",
+        folders,
+        this::create,
+        _ -> dismissed,
+        Runnable::run,
+        () -> nanos,
+        new Log4jServerLog());
   }
 
   private Group create(Map<String, String> founders) {

@@ -1,0 +1,14 @@
+package io.raftkv.bootstrap.node;
+
+import io.raftkv.domain.state.Retention;
+
+/**
+ * The id of a node, and the memory that it has for its groups.
+ *
+ * @param retention the history that all groups together may keep
+ * @param quotaBytes the memory that the keys of all groups together may use
+ * @param shardsMax the number of replicas of shards that fit into the process
+ * @param entryBytesMax the size of the largest entry in the log of a shard
+ */
+public record HostOptions(
+    String nodeId, Retention retention, long quotaBytes, long shardsMax, int entryBytesMax) {}
