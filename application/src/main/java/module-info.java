@@ -49,6 +49,8 @@ module io.raftkv.application {
   exports io.raftkv.application.shard to
       io.raftkv.bootstrap,
       io.raftkv.testkit;
+  exports io.raftkv.application.shard.host to
+      io.raftkv.bootstrap;
   exports io.raftkv.application.watch to
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,

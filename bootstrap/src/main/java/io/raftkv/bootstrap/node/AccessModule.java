@@ -26,6 +26,7 @@ import io.raftkv.application.port.Tokens;
 import io.raftkv.application.service.GroupCommit;
 import io.raftkv.application.service.ReadGate;
 import io.raftkv.application.shard.AuthStatePropagator;
+import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.bootstrap.access.AttemptBuckets;
 import io.raftkv.bootstrap.access.AuthStateTokens;

@@ -10,6 +10,7 @@ import io.raftkv.application.health.AlarmRules;
 import io.raftkv.application.health.Alarms;
 import io.raftkv.application.port.Replication;
 import io.raftkv.application.shard.ShardedStatistics;
+import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.access.SecretFingerprints;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;

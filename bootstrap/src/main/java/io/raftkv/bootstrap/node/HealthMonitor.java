@@ -7,6 +7,7 @@ import io.raftkv.application.health.HealthEvaluator;
 import io.raftkv.application.health.HealthStatus;
 import io.raftkv.application.health.ProgressSample;
 import io.raftkv.application.port.Replication;
+import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.health.DiskLatency;
 import io.raftkv.bootstrap.metrics.DiskMeters;

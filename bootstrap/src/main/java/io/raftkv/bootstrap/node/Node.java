@@ -6,6 +6,7 @@ import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.duration.GoDuration;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.LogStart;
+import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.audit.AuditTrail;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;

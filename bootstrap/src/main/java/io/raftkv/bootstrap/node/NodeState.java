@@ -14,6 +14,7 @@ import io.raftkv.application.port.Replication;
 import io.raftkv.application.service.ReadGate;
 import io.raftkv.application.service.ReplicatedStore;
 import io.raftkv.application.shard.ShardedStatistics;
+import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.config.Settings;

@@ -11,6 +11,7 @@ import io.raftkv.application.shard.AuthStatePropagator;
 import io.raftkv.application.shard.IntentResolver;
 import io.raftkv.application.shard.LeaseCopies;
 import io.raftkv.application.shard.RangeTransferWorker;
+import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.health.DiskMonitor;

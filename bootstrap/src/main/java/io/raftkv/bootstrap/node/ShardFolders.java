@@ -1,6 +1,7 @@
 package io.raftkv.bootstrap.node;
 
 import io.raftkv.adapters.storage.member.MemberSnapshots;
+import io.raftkv.application.shard.host.ReplicaFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

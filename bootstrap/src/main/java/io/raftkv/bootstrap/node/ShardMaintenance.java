@@ -7,6 +7,7 @@ import io.raftkv.application.shard.BalancerOptions;
 import io.raftkv.application.shard.ReplicaReconciler;
 import io.raftkv.application.shard.ShardBalancer;
 import io.raftkv.application.shard.ShardedStores;
+import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.ShardSettings;

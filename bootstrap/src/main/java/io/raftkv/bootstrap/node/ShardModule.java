@@ -17,6 +17,7 @@ import io.raftkv.application.shard.ShardedCluster;
 import io.raftkv.application.shard.ShardedSnapshots;
 import io.raftkv.application.shard.ShardedStores;
 import io.raftkv.application.shard.ShardedWatches;
+import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;

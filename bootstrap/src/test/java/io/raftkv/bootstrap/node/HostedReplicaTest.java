@@ -21,6 +21,7 @@ import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.port.Replication;
 import io.raftkv.application.service.CommitOptions;
+import io.raftkv.application.shard.host.HostedReplica;
 import io.raftkv.bootstrap.health.DiskLatency;
 import io.raftkv.bootstrap.logging.Log4jServerLog;
 import io.raftkv.bootstrap.metrics.RaftMeters;

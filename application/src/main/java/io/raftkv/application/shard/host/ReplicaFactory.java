@@ -1,4 +1,4 @@
-package io.raftkv.bootstrap.node;
+package io.raftkv.application.shard.host;
 
 import io.raftkv.application.group.Group;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-package io.raftkv.bootstrap.node;
+package io.raftkv.application.shard.host;
 
 import java.io.IOException;
 import java.util.Set;
