@@ -49,6 +49,7 @@ final class AlarmMonitor {
   private final Alarms alarms;
   private final AlarmRules judge;
   private volatile List<String> secretMarks = List.of();
+  private volatile @Nullable DiskMeters room;
   private boolean marked;
 
   @Inject
@@ -79,12 +80,14 @@ final class AlarmMonitor {
     this.judge = new AlarmRules(alarms, configuration.electionTimeout());
   }
 
-  /**
-   * Judges the node.
-   *
-   * @param disk the free space for the data; null while nobody measures it
-   */
-  void look(@Nullable DiskMeters disk) {
+  /** Sets the source of the free disk space, which is unknown until then. */
+  void knowsRoom(DiskMeters disks) {
+    room = disks;
+  }
+
+  /** Evaluates all alarms, and publishes the node's condition. */
+  void look() {
+    DiskMeters disk = room;
     StoreStatistics statistics = ShardedStatistics.of(groups);
     long freeBytes = disk == null ? -1 : disk.freeBytes();
     if (groups.first().store().isOpen()) { // while the log is replayed, the size is one of the past

@@ -1,6 +1,5 @@
 package io.raftkv.bootstrap.node;
 
-import dagger.Lazy;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.health.HealthEvaluator;
@@ -8,49 +7,52 @@ import io.raftkv.application.health.HealthStatus;
 import io.raftkv.application.health.ProgressSample;
 import io.raftkv.application.port.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
-import io.raftkv.bootstrap.config.Configuration;
-import io.raftkv.bootstrap.health.DiskLatency;
-import io.raftkv.bootstrap.metrics.DiskMeters;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
-import org.jspecify.annotations.Nullable;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * A regular check of the node's health, which keeps the last judgement for callers. If the disk of
  * a leader hangs, it hands the leadership to another node. One thread calls {@link #look}; any
  * thread may read the judgement.
  */
-@Singleton
-final class HealthMonitor {
+public final class HealthMonitor {
   /** The number of checks, in ten seconds, between two attempts to hand over the leadership. */
   private static final int YIELD_EVERY = 20;
 
-  private final DiskLatency disk;
   private final Replication replication;
   private final ReplicaHost shards;
   private final HealthEvaluator judge;
-  private final Lazy<AlarmMonitor> alarms;
-  private volatile @Nullable DiskMeters room;
+  private final BooleanSupplier isWriting;
+  private final LongSupplier writes;
+  private final LongSupplier nanoTime;
   private int stalled; // consecutive checks with a stalled disk
   private volatile HealthStatus judgement = HealthStatus.WELL;
 
-  @Inject
-  HealthMonitor(
-      Configuration configuration,
-      DiskLatency disk,
-      Replication replication,
+  /**
+   * Creates the monitor of a node, which is healthy at first.
+   *
+   * @param electionTimeout the longest time that a follower waits for a silent leader
+   * @param isWriting whether a write to the log's disk is under way
+   * @param writes the number of writes to the log's disk that have ended
+   */
+  public HealthMonitor(
       ReplicaHost shards,
-      Lazy<AlarmMonitor> alarms) {
-    this.disk = disk;
-    this.replication = replication;
+      Duration electionTimeout,
+      BooleanSupplier isWriting,
+      LongSupplier writes,
+      LongSupplier nanoTime) {
+    this.replication = shards.first().replication();
     this.shards = shards;
-    this.judge = new HealthEvaluator(configuration.electionTimeout());
-    this.alarms = alarms; // created later, since they depend on this object
+    this.judge = new HealthEvaluator(electionTimeout);
+    this.isWriting = isWriting;
+    this.writes = writes;
+    this.nanoTime = nanoTime;
   }
 
   /** Checks the node. Called every {@link HealthEvaluator#PERIOD}. */
-  void look() {
-    judgement = judge.judge(vitals(), System.nanoTime());
+  public void look() {
+    judgement = judge.judge(vitals(), nanoTime.getAsLong());
     boolean hangs = judgement.isDiskStalled();
     replication.diskStalled(hangs);
     shards.shards().forEach(shard -> shard.replication().diskStalled(hangs));
@@ -60,12 +62,6 @@ final class HealthMonitor {
       replication.yieldLeadership("its disk hangs");
       shards.shards().forEach(shard -> shard.replication().yieldLeadership("its disk hangs"));
     }
-    alarms.get().look(room);
-  }
-
-  /** Sets the source of the free disk space. */
-  void knowsRoom(DiskMeters disks) {
-    room = disks;
   }
 
   private ProgressSample vitals() {
@@ -74,8 +70,8 @@ final class HealthMonitor {
     // Missing entries come with the snapshot that the node fetches.
     boolean installs = replication.log().obstacle() == Refusal.RECOVERING;
     return new ProgressSample(
-        disk.isWriting(),
-        disk.writes(),
+        isWriting.getAsBoolean(),
+        writes.getAsLong(),
         installs ? 0 : leadership.commitIndex(),
         leadership.appliedIndex(),
         follows ? leadership.contactMillis() : 0,

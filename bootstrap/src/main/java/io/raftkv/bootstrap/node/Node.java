@@ -10,7 +10,7 @@ import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.audit.AuditTrail;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
-import io.raftkv.bootstrap.node.NodeState.Phase;
+import io.raftkv.bootstrap.node.Readiness.Phase;
 import io.raftkv.bootstrap.tools.LocalServer;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -41,6 +41,7 @@ public final class Node implements LocalServer {
   private final GroupFactory groups;
   private final ReplicaHost shards;
   private final NodeState status;
+  private final Readiness readiness;
   private final NodeMeters meters;
   private final PeriodicTasks ticks;
   private final StartupLog readyLine;
@@ -60,6 +61,7 @@ public final class Node implements LocalServer {
       GroupFactory groups,
       ReplicaHost shards,
       NodeState status,
+      Readiness readiness,
       NodeMeters meters,
       PeriodicTasks ticks,
       StartupLog readyLine) {
@@ -72,6 +74,7 @@ public final class Node implements LocalServer {
     this.groups = groups;
     this.shards = shards;
     this.status = status;
+    this.readiness = readiness;
     this.meters = meters;
     this.ticks = ticks;
     this.readyLine = readyLine;
@@ -190,7 +193,7 @@ public final class Node implements LocalServer {
         group.store().open();
         group.watches().start();
         ticks.serve();
-        status.enter(Phase.SERVING);
+        readiness.enter(Phase.SERVING);
         readyLine.log(ready, (System.nanoTime() - began) / 1_000_000);
       }
     }
@@ -267,7 +270,7 @@ public final class Node implements LocalServer {
   private void beginStop() {
     synchronized (gate) {
       stopping = true;
-      status.enter(Phase.DRAINING);
+      readiness.enter(Phase.DRAINING);
     }
   }
 

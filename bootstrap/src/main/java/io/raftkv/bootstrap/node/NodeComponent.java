@@ -15,6 +15,7 @@ import java.util.Optional;
       StorageModule.class,
       GroupModule.class,
       ShardModule.class,
+      HealthModule.class,
       BackupModule.class,
       AccessModule.class,
       EndpointModule.class,

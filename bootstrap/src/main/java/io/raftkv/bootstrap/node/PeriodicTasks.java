@@ -61,6 +61,7 @@ final class PeriodicTasks {
   private final NodeState status;
   private final AuthMaintenance upkeep;
   private final HealthMonitor health;
+  private final AlarmMonitor alarms;
   private final ReadWarmup reads;
   private final DiskMonitor disk;
   private final Endpoints endpoints;
@@ -90,6 +91,7 @@ final class PeriodicTasks {
       NodeState status,
       AuthMaintenance upkeep,
       HealthMonitor health,
+      AlarmMonitor alarms,
       ReadWarmup reads,
       DiskMonitor disk,
       Endpoints endpoints,
@@ -105,6 +107,7 @@ final class PeriodicTasks {
     this.status = status;
     this.upkeep = upkeep;
     this.health = health;
+    this.alarms = alarms;
     this.reads = reads;
     this.disk = disk;
     this.endpoints = endpoints;
@@ -121,7 +124,7 @@ final class PeriodicTasks {
   /** Starts the tasks of a node that listens, even before it serves. */
   void watch(boolean ownsJvm, HeapGuard guard) {
     tls.ifPresent(own -> every(FILES, files, own::look));
-    every(HealthEvaluator.PERIOD, health::look);
+    every(HealthEvaluator.PERIOD, this::checkHealth);
     every(HealthEvaluator.PERIOD, endpoints::look);
     if (ownsJvm) {
       every(UPKEEP, () -> guard.look(() -> status.status().notReady() == null));
@@ -132,7 +135,7 @@ final class PeriodicTasks {
         new LinkedHashSet<>(
             List.of(configuration.value(Settings.DATA_DIR), configuration.logFolder()));
     DiskMeters room = new DiskMeters(registry, List.copyOf(folders));
-    health.knowsRoom(room);
+    alarms.knowsRoom(room);
     every(FILES, dataDisk, room::look);
   }
 
@@ -158,6 +161,11 @@ final class PeriodicTasks {
             var _ = request.ask();
           });
     }
+  }
+
+  private void checkHealth() {
+    health.look();
+    alarms.look();
   }
 
   private void lookAfterShards() {
@@ -191,7 +199,7 @@ final class PeriodicTasks {
    */
   private void backUp(BackupSchedule due) {
     NodeStatus.NotReady why = status.status().notReady();
-    if (why == null || why.code().equals(NodeState.NO_LEADER)) {
+    if (why == null || why.code().equals(Readiness.NO_LEADER)) {
       due.takeIfDue(why == null);
     } else {
       due.refuseRequests("the node is not ready (" + why.code() + ")");

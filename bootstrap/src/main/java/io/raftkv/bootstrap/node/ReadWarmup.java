@@ -3,8 +3,6 @@ package io.raftkv.bootstrap.node;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.service.ReadGate;
-import jakarta.inject.Inject;
-import jakarta.inject.Singleton;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -15,8 +13,7 @@ import org.jspecify.annotations.Nullable;
  * once the node has applied all that was acknowledged before. Under load it lacks later entries
  * then, and the next read waits for those.
  */
-@Singleton
-final class ReadWarmup {
+public final class ReadWarmup {
   /** The longest time for a read in a node that is ready. */
   static final Duration PROMPT = Duration.ofSeconds(1);
 
@@ -32,12 +29,8 @@ final class ReadWarmup {
   private volatile @Nullable Long answeredNanos; // the time of the first answer
   private volatile boolean prompt;
 
-  @Inject
-  ReadWarmup(ReadGate readGate) {
-    this(readGate, System::nanoTime);
-  }
-
-  ReadWarmup(ReadGate readGate, LongSupplier nanoTime) {
+  /** Creates a warmup that has made no read yet. */
+  public ReadWarmup(ReadGate readGate, LongSupplier nanoTime) {
     this.readGate = readGate;
     this.nanoTime = nanoTime;
   }
@@ -51,7 +44,7 @@ final class ReadWarmup {
    * Makes the next read, unless one was prompt or is under way. One thread calls this method at
    * regular intervals. Does not block.
    */
-  void look() {
+  public void look() {
     if (!prompt && underWay.isDone()) {
       long began = nanoTime.getAsLong();
       underWay =
