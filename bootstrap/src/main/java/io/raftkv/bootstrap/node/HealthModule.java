@@ -2,6 +2,9 @@ package io.raftkv.bootstrap.node;
 
 import dagger.Module;
 import dagger.Provides;
+import io.raftkv.application.health.HealthMonitor;
+import io.raftkv.application.health.ReadWarmup;
+import io.raftkv.application.health.Readiness;
 import io.raftkv.application.service.ReadGate;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.bootstrap.config.Configuration;

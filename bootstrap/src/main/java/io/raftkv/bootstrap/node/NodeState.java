@@ -8,6 +8,7 @@ import io.raftkv.application.api.NodeStatusProvider;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.health.Readiness;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.port.Replication;
 import io.raftkv.application.service.ReadGate;

@@ -1,4 +1,4 @@
-package io.raftkv.bootstrap.node;
+package io.raftkv.application.health;
 
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.port.ReadBarrier;

@@ -1,9 +1,8 @@
-package io.raftkv.bootstrap.node;
+package io.raftkv.application.health;
 
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.health.Quorum;
 import io.raftkv.application.port.Replication;
 import io.raftkv.application.service.ReadGate;
 import io.raftkv.application.shard.host.ReplicaHost;

@@ -1,4 +1,4 @@
-package io.raftkv.bootstrap.node;
+package io.raftkv.application.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

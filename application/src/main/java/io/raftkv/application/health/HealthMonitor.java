@@ -1,10 +1,7 @@
-package io.raftkv.bootstrap.node;
+package io.raftkv.application.health;
 
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.health.HealthEvaluator;
-import io.raftkv.application.health.HealthStatus;
-import io.raftkv.application.health.ProgressSample;
 import io.raftkv.application.port.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
 import java.time.Duration;
