@@ -7,6 +7,7 @@ import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
+import io.raftkv.bootstrap.node.NodeComponent;
 import io.raftkv.bootstrap.tls.TlsException;
 import io.raftkv.bootstrap.tools.Tools;
 import java.io.Console;
@@ -71,7 +72,7 @@ public final class Main {
     lastResort.starting(data);
     AtomicBoolean ending = new AtomicBoolean(); // set by the thread that ends the process
     try {
-      Node node = Node.of(configuration);
+      Node node = NodeComponent.createNode(configuration);
       // Registered before the start, because the start may read a log for minutes.
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, ending), "raftkv-stop"));
       node.guardHeap(lastResort);

@@ -5,6 +5,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
+import io.raftkv.bootstrap.node.NodeComponent;
 import io.raftkv.bootstrap.tools.Tools;
 
 /** The entry point of the offline tools, which {@code bin/raftkv} starts. */
@@ -18,6 +19,6 @@ public final class ToolsMain {
 
   private static Node drilled(Configuration configuration, Credentials.ApiKey key) {
     LogSetup.apply(configuration.value(Settings.LOG_LEVEL), "text");
-    return Node.ofDrill(configuration, key);
+    return NodeComponent.createDrillNode(configuration, key);
   }
 }

@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap;
 
 import io.raftkv.bootstrap.logging.LogSetup;
-import io.raftkv.bootstrap.node.Node;
+import io.raftkv.bootstrap.node.StartListener;
 import io.raftkv.bootstrap.node.StartupErrors;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The constructor loads every class that is needed to end the process, because no class can be
  * loaded once memory has run out.
  */
-final class UncaughtExceptionPolicy implements Thread.UncaughtExceptionHandler, Node.StartListener {
+final class UncaughtExceptionPolicy implements Thread.UncaughtExceptionHandler, StartListener {
   private static final Logger LOG = LogManager.getLogger(UncaughtExceptionPolicy.class);
   private static final int RESERVE_BYTES = 2 << 20;
   private static final byte[] NONE = {};

@@ -7,6 +7,7 @@ import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.node.Node;
+import io.raftkv.bootstrap.node.NodeComponent;
 import io.raftkv.bootstrap.tls.TlsException;
 import java.net.URI;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class InProcessNode implements AutoCloseable {
   private InProcessNode(Configuration configuration) {
     this.configuration = configuration;
     try {
-      node = Node.ofSharedJvm(configuration);
+      node = NodeComponent.createNodeInSharedJvm(configuration);
     } catch (TlsException fault) {
       throw new IllegalArgumentException(fault.getMessage(), fault);
     }

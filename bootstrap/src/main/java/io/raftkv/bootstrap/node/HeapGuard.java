@@ -25,7 +25,7 @@ final class HeapGuard implements GrowthObserver {
   private final Runtime runtime = Runtime.getRuntime();
   private final Path dataFolder;
   private final Path logFolder;
-  private volatile Node.@Nullable StartListener listener;
+  private volatile @Nullable StartListener listener;
   private @Nullable SoftReference<byte[][]> reserve; // guarded by this
   private boolean isReliable = true; // guarded by this
   private long keys; // guarded by this
@@ -36,7 +36,7 @@ final class HeapGuard implements GrowthObserver {
     logFolder = configuration.logFolder();
   }
 
-  void arm(Node.StartListener told) {
+  void arm(StartListener told) {
     listener = told;
   }
 
@@ -60,7 +60,7 @@ final class HeapGuard implements GrowthObserver {
 
   /** Ends the guard if the node is ready. Else it uses the reserve, so that the JVM keeps it. */
   void look(BooleanSupplier isReady) {
-    Node.StartListener told = listener;
+    StartListener told = listener;
     if (told != null && isReady.getAsBoolean()) {
       synchronized (this) {
         listener = null;
@@ -78,7 +78,7 @@ final class HeapGuard implements GrowthObserver {
   }
 
   private synchronized void check() {
-    Node.StartListener told = listener;
+    StartListener told = listener;
     if (told == null || !isReliable || (reserve != null && reserve.get() != null)) {
       return;
     }

@@ -1,6 +1,5 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.application.api.Credentials;
 import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.duration.GoDuration;
@@ -18,9 +17,6 @@ import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.net.BindException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.InstantSource;
-import java.util.Optional;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
@@ -46,10 +42,16 @@ public final class Node implements LocalServer {
   private final NodeMeters meters;
   private final PeriodicTasks ticks;
   private final StartupLog readyLine;
+  private final boolean ownsJvm;
   private final Object gate = new Object();
-  private volatile boolean ownsJvm = true;
   private boolean listening; // guarded by gate
   private boolean stopping; // guarded by gate
+
+  /** Says whether the node has its JVM to itself, or runs inside another program. */
+  enum Jvm {
+    OWN,
+    SHARED
+  }
 
   @Inject
   Node(
@@ -65,7 +67,8 @@ public final class Node implements LocalServer {
       Readiness readiness,
       NodeMeters meters,
       PeriodicTasks ticks,
-      StartupLog readyLine) {
+      StartupLog readyLine,
+      Jvm jvm) {
     this.configuration = configuration;
     this.audit = audit;
     this.endpoints = endpoints;
@@ -79,51 +82,12 @@ public final class Node implements LocalServer {
     this.meters = meters;
     this.ticks = ticks;
     this.readyLine = readyLine;
-  }
-
-  /** The owner of a process whose node starts. A cluster's node reads data until it is ready. */
-  public interface StartListener {
-    /** Ends the process, because the data do not fit into the heap. Called on any thread. */
-    void refused(String reason);
-
-    /** Notes that the node is ready for the first time. */
-    void ready();
+    this.ownsJvm = jvm == Jvm.OWN;
   }
 
   /** Watches the heap until the node is ready. Call this before {@link #start}. */
   public void guardHeap(StartListener listener) {
     groups.heapGuard().arm(listener);
-  }
-
-  /**
-   * Creates the node that the configuration describes.
-   *
-   * @throws io.raftkv.bootstrap.tls.TlsException if a file of TLS is invalid
-   */
-  public static Node of(Configuration configuration) {
-    return DaggerNodeComponent.factory()
-        .create(configuration, InstantSource.system(), Optional.empty())
-        .node();
-  }
-
-  /**
-   * Works as {@link #of}, for a node in the JVM of another program. The node neither collects that
-   * JVM's garbage nor switches off its heap dumps.
-   */
-  public static Node ofSharedJvm(Configuration configuration) {
-    Node node = of(configuration);
-    node.ownsJvm = false;
-    return node;
-  }
-
-  /**
-   * Creates a node that serves restored data, and only to callers with this key. Its clock stands
-   * still, so no key expires.
-   */
-  public static Node ofDrill(Configuration configuration, Credentials.ApiKey key) {
-    return DaggerNodeComponent.factory()
-        .create(configuration, () -> Instant.EPOCH, Optional.of(key))
-        .node();
   }
 
   /**

@@ -5,6 +5,7 @@ import dagger.Component;
 import io.raftkv.application.api.Credentials;
 import io.raftkv.bootstrap.config.Configuration;
 import jakarta.inject.Singleton;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
@@ -21,7 +22,38 @@ import java.util.Optional;
       EndpointModule.class,
       EdgeModule.class
     })
-interface NodeComponent {
+public interface NodeComponent {
+  /**
+   * Creates the node that the configuration describes.
+   *
+   * @throws io.raftkv.bootstrap.tls.TlsException if a file of TLS is invalid
+   */
+  static Node createNode(Configuration configuration) {
+    return DaggerNodeComponent.factory()
+        .create(configuration, InstantSource.system(), Optional.empty(), Node.Jvm.OWN)
+        .node();
+  }
+
+  /**
+   * Works as {@link #createNode}, for a node in the JVM of another program. The node neither
+   * collects that JVM's garbage nor switches off its heap dumps.
+   */
+  static Node createNodeInSharedJvm(Configuration configuration) {
+    return DaggerNodeComponent.factory()
+        .create(configuration, InstantSource.system(), Optional.empty(), Node.Jvm.SHARED)
+        .node();
+  }
+
+  /**
+   * Creates a node that serves restored data, and only to callers with this key. Its clock stands
+   * still, so no key expires.
+   */
+  static Node createDrillNode(Configuration configuration, Credentials.ApiKey key) {
+    return DaggerNodeComponent.factory()
+        .create(configuration, () -> Instant.EPOCH, Optional.of(key), Node.Jvm.OWN)
+        .node();
+  }
+
   /** Returns the node, which opens nothing before it is started. */
   Node node();
 
@@ -36,6 +68,7 @@ interface NodeComponent {
     NodeComponent create(
         @BindsInstance Configuration configuration,
         @BindsInstance InstantSource clock,
-        @BindsInstance Optional<Credentials.ApiKey> soleKey);
+        @BindsInstance Optional<Credentials.ApiKey> soleKey,
+        @BindsInstance Node.Jvm jvm);
   }
 }

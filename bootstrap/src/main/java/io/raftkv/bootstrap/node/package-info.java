@@ -1,3 +1,3 @@
-/** A running server: its wiring and its lifecycle. */
+/** The start, the stop and the periodic tasks of a node. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.bootstrap.node;
