@@ -17,8 +17,10 @@ public interface ReplicaFactory {
   Group create(long shard, Map<String, String> initialMembers, int shards);
 
   /**
-   * Returns a check that asks the nodes at the given addresses whether the shard's group goes on
-   * without this node. The check blocks, and is false in case of doubt.
+   * Returns a new check that asks the nodes at the given addresses whether the shard's group goes
+   * on without this node. The check blocks, and is false in case of doubt. It may compare the
+   * answers with those of its previous call, so a replica keeps one check, and calls it on one
+   * thread at a time.
    */
   Predicate<Collection<String>> removalCheck(long shard);
 }

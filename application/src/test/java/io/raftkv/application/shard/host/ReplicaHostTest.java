@@ -1,0 +1,156 @@
+package io.raftkv.application.shard.host;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import io.raftkv.application.group.Group;
+import io.raftkv.application.port.LogStart;
+import io.raftkv.application.visit.ShardTransport;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardMap;
+import io.raftkv.domain.state.Retention;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The host's decisions, in one thread and without files. */
+final class ReplicaHostTest {
+  private static final Map<String, String> MEMBERS = Map.of("n1", "n1:7000", "n2", "n2:7000");
+  private static final Shard NEW = new Shard(1, KeyRange.ALL, Shard.Stage.FILLING, 0, 0, MEMBERS);
+
+  private final Group first = mock(Group.class, RETURNS_DEEP_STUBS);
+  private final Group shard = mock(Group.class, RETURNS_DEEP_STUBS);
+  private final ReplicaFiles files = mock(ReplicaFiles.class);
+  private final ReplicaFactory factory = mock(ReplicaFactory.class);
+  private final ExecutorService slow = mock(ExecutorService.class);
+  private final List<String> lines = new ArrayList<>();
+  private long nanos;
+
+  @BeforeEach
+  void begin() throws IOException {
+    doAnswer(
+            call -> {
+              call.<Runnable>getArgument(0).run();
+              return null;
+            })
+        .when(slow)
+        .execute(any());
+    doReturn(new LogStart.Ready(0, 0, 0, 0)).when(shard).start();
+    when(factory.create(anyLong(), any(), anyInt())).thenReturn(shard);
+    when(factory.removalCheck(anyLong())).thenReturn(_ -> false);
+    when(first.readGate().hasCaughtUp()).thenReturn(true);
+    mapHas(NEW);
+  }
+
+  private void mapHas(Shard... shards) {
+    when(first.stateMachine().territory().map())
+        .thenReturn(new ShardMap(List.of(shards), List.of(), List.of()));
+  }
+
+  private ReplicaHost host(long shardsMax) {
+    return new ReplicaHost(
+        first,
+        new HostOptions("n1", new Retention(10, 800, 1_600), 1_000, shardsMax, 1 << 20),
+        files,
+        factory,
+        ShardTransport.NONE,
+        new ReplicaHost.Threads(slow, mock(ScheduledExecutorService.class), Runnable::run),
+        () -> nanos,
+        (level, _, text, _) -> lines.add(level + " " + text));
+  }
+
+  @Test
+  void aNodeWithItsFirstDiskBootstrapsANewShard() {
+    host(1).look();
+    verify(factory).create(1, MEMBERS, 1);
+    assertEquals(List.of("INFO opened shard 1"), lines);
+  }
+
+  @Test
+  void aNodeThatMayHaveANewDiskOnlyJoins() {
+    when(first.replication().wasAdmitted()).thenReturn(true);
+    host(1).look();
+    verify(factory).create(1, Map.of(), 1);
+  }
+
+  @Test
+  void aMapThatHasNotCaughtUpDeletesNoFiles() throws IOException {
+    when(files.recover()).thenReturn(Set.of(1L));
+    when(files.hasMember(1)).thenReturn(true);
+    when(first.readGate().hasCaughtUp()).thenReturn(false);
+    mapHas();
+    ReplicaHost host = host(1);
+    host.look();
+    verify(shard).start();
+    verify(files, never()).delete(1);
+    assertNull(host.of(1));
+    when(first.readGate().hasCaughtUp()).thenReturn(true);
+    host.look();
+    verify(files).delete(1);
+  }
+
+  @Test
+  void aStepThatThrowsIsRepeatedAfterAPause() {
+    when(factory.create(anyLong(), any(), anyInt()))
+        .thenThrow(new IllegalStateException())
+        .thenReturn(shard);
+    ReplicaHost host = host(1);
+    host.look();
+    host.look();
+    assertEquals(List.of("ERROR a periodic task failed; it runs again"), lines);
+    nanos += 3_000_000_000L;
+    host.look();
+    verify(factory, times(2)).create(1, MEMBERS, 1);
+    assertSame(shard, host.of(1));
+  }
+
+  @Test
+  void aFullNodeOpensNoShardAndSaysSoOnce() {
+    ReplicaHost host = host(0);
+    host.look();
+    host.look();
+    assertNull(host.of(1));
+    assertEquals(
+        List.of(
+            "ERROR this node has 0 shards, and no memory for more; raise its -Xmx, or add nodes"),
+        lines);
+  }
+
+  @Test
+  void historyIsSharedHalfEquallyAndHalfBySize() {
+    when(first.stateMachine().bytes()).thenReturn(100L);
+    when(shard.stateMachine().bytes()).thenReturn(300L);
+    host(1).look();
+    verify(first).limit(new Retention(10, 300, 1_600), 700);
+    verify(shard).limit(new Retention(10, 500, 1_600), 900);
+  }
+
+  @Test
+  void aStopClosesAllGroupsAndKeepsTheirFiles() throws IOException {
+    ReplicaHost host = host(1);
+    host.look();
+    host.stop();
+    verify(first.replication().log()).close();
+    verify(shard.replication().log()).close();
+    verify(files, never()).delete(1);
+  }
+}
