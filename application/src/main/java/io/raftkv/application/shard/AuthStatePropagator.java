@@ -39,7 +39,7 @@ public final class AuthStatePropagator {
 
   /** Makes the groups that this node leads know the directory as this node does. */
   public void lookAfterOwn() {
-    for (Shard shard : ShardSpan.live(groups)) {
+    for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
       if (group != null
           && group.replication().cluster().leadership().isLeader()
@@ -58,9 +58,9 @@ public final class AuthStatePropagator {
    */
   public CompletableFuture<Boolean> tellAll() {
     CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
-    for (Shard shard : ShardSpan.live(groups)) {
+    for (Shard shard : groups.map().live()) {
       if (shard.attempt() > 0) { // else it gets the directory before its first key
-        all = all.thenCombine(tell(ShardSpan.own(shard, groups)), Boolean::logicalAnd);
+        all = all.thenCombine(tell(ShardLocator.ownGroup(shard, groups)), Boolean::logicalAnd);
       }
     }
     return all;

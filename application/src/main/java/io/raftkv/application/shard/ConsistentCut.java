@@ -75,7 +75,7 @@ final class ConsistentCut implements AutoCloseable {
     Map<Shard, CompletableFuture<ShardResponse.Ownership>> asked = new LinkedHashMap<>();
     for (Shard shard : groups.map().live()) {
       if (shard.attempt() > 0) { // else its group has no keys, and may not even exist
-        asked.put(shard, ShardSpan.own(shard, groups).holds(shard.range()));
+        asked.put(shard, ShardLocator.ownGroup(shard, groups).holds(shard.range()));
       }
     }
     List<Shard> shards = new ArrayList<>();
@@ -117,7 +117,7 @@ final class ConsistentCut implements AutoCloseable {
   }
 
   private CompletableFuture<@Nullable OwnedKeys> pin(Shard shard, ReadConsistency consistency) {
-    return ShardSpan.own(shard, groups) instanceof LocalShard place
+    return ShardLocator.ownGroup(shard, groups) instanceof LocalShard place
         ? PinnedImages.take(groups, place.group(), consistency)
             .<@Nullable OwnedKeys>thenApply(image -> image)
         : RemoteImageReader.pin(groups, shard, consistency);

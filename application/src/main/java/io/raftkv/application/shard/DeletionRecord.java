@@ -74,7 +74,7 @@ record DeletionRecord(
     for (Map.Entry<Long, List<KeyRange>> holder : route.holders().entrySet()) {
       all =
           all.thenCombine(
-              ShardSpan.place(holder.getKey(), delivery.groups())
+              ShardLocator.byId(holder.getKey(), delivery.groups())
                   .submit(
                       new TwoPhaseCommand.RecordOutcome(KeyRanges.of(holder.getValue()), answer)),
               (one, other) -> isDone(one) ? other : one);

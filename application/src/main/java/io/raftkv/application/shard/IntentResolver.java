@@ -92,7 +92,7 @@ public final class IntentResolver {
   private static CompletableFuture<WriteReply> step(
       LocalReplicas groups, long group, TwoPhaseCommand step) {
     if (group == 0 || groups.map().find(group) != null) {
-      return ShardSpan.place(group, groups).submit(step);
+      return ShardLocator.byId(group, groups).submit(step);
     }
     return groups
         .first()

@@ -138,7 +138,7 @@ public final class LeaseCopies {
 
   /** Ends the copies whose leases have ended, in the groups that this node leads. */
   public void endOrphans() {
-    for (Shard shard : ShardSpan.live(groups)) {
+    for (Shard shard : groups.map().live()) {
       Group group = groups.of(shard.id());
       if (group != null && group.replication().cluster().leadership().isLeader()) {
         var _ = end(group);
@@ -180,13 +180,13 @@ public final class LeaseCopies {
   /** Returns the shards that may have keys of the lease; of any lease if the id is 0. */
   List<ShardHandle> holders(long lease) {
     List<Long> lent = groups.first().stateMachine().territory().loans().of(lease);
-    return ShardSpan.live(groups).stream()
+    return groups.map().live().stream()
         .filter(
             shard ->
                 lease == 0
                     ? shard.attempt() > 0
                     : lent.contains(shard.id()) || hasCopyHere(shard, lease))
-        .map(shard -> ShardSpan.own(shard, groups))
+        .map(shard -> ShardLocator.ownGroup(shard, groups))
         .toList();
   }
 

@@ -254,7 +254,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   }
 
   private void checkLeader() {
-    if (ShardSpan.takesPart(place.group())
+    if (ShardLocator.takesPart(place.group())
         && place.group().replication().log().obstacle() != Refusal.NO_LEADER) {
       ledNanos = System.nanoTime();
     } else if (System.nanoTime() - ledNanos > CUT_OFF.toNanos()) {

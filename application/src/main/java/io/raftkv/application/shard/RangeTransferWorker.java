@@ -196,9 +196,9 @@ public final class RangeTransferWorker {
    */
   private ShardHandle target(Shard shard) {
     Group group = shard.stage() == Shard.Stage.FILLING ? groups.of(shard.id()) : null;
-    return group != null && ShardSpan.takesPart(group)
+    return group != null && ShardLocator.takesPart(group)
         ? new LocalShard(groups, shard.id(), group)
-        : ShardSpan.place(shard.target(), groups);
+        : ShardLocator.byId(shard.target(), groups);
   }
 
   /** Returns whether the group of a new shard has a leader. Gives the split up if none comes. */

@@ -28,7 +28,7 @@ record ReadRouter(LocalReplicas groups, RequestContext sender) {
     // While keys move, a replica of the old group may not know yet that the new one has them.
     CompletableFuture<ShardResponse> reply =
         read(
-            ShardSpan.places(shard, groups),
+            ShardLocator.candidates(shard, groups),
             shard.isMoving() ? RevisionWatermarks.linearizable(call) : call);
     return call.consistency() == ReadConsistency.STALE
         ? reply

@@ -57,7 +57,7 @@ final class ReplicaSelector {
     if (!seeker.seeks()) {
       return;
     }
-    if (ShardSpan.place(id, whole.groups) instanceof LocalShard place && asked.add(HERE)) {
+    if (ShardLocator.byId(id, whole.groups) instanceof LocalShard place && asked.add(HERE)) {
       last = HERE;
       seeker.askHere(place);
       return;

@@ -40,7 +40,9 @@ public final class ShardServer {
   public CompletableFuture<ShardResponse> answer(ShardRequest visit) {
     Group group = visit.shard() == 0 ? groups.first() : groups.of(visit.shard());
     if (group == null
-        || !(needsKeys(visit.question()) ? ShardSpan.isReady(group) : ShardSpan.takesPart(group))) {
+        || !(needsKeys(visit.question())
+            ? ShardLocator.isReady(group)
+            : ShardLocator.takesPart(group))) {
       return CompletableFuture.completedFuture(ABSENT);
     }
     LocalShard place = new LocalShard(groups, visit.shard(), group);

@@ -257,7 +257,7 @@ public final class ShardStatsCollector {
   CompletableFuture<ShardResponse> half(long id, boolean byWrites, int percent) {
     Shard shard = groups.map().find(id);
     Group group = id == 0 ? groups.first() : groups.of(id);
-    if (group != null && (id == 0 || ShardSpan.isReady(group))) {
+    if (group != null && (id == 0 || ShardLocator.isReady(group))) {
       return half(group, byWrites, percent);
     }
     return shard == null

@@ -57,7 +57,7 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
   }
 
   private CompletableFuture<ShardResponse> write(Shard shard, KvRequest.Write call) {
-    return ShardSpan.own(shard, groups).write(RequestContext.of(caller), call);
+    return ShardLocator.ownGroup(shard, groups).write(RequestContext.of(caller), call);
   }
 
   /** Sends the call to the first group and to the shards, and chooses one of the replies. */
@@ -81,7 +81,7 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
     for (Shard shard : shards) {
       possible =
           possible.thenCombine(
-              ShardSpan.own(shard, groups).read(RequestContext.of(caller), nothing),
+              ShardLocator.ownGroup(shard, groups).read(RequestContext.of(caller), nothing),
               (left, reply) -> {
                 if (reply instanceof ShardResponse.Listed(PageReply.Page page, _)
                     && page.currentRevision() < call.revision()) {

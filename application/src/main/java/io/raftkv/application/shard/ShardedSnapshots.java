@@ -37,7 +37,7 @@ public final class ShardedSnapshots implements Snapshots {
   }
 
   private List<Group> shards() {
-    return ShardSpan.live(groups).stream()
+    return groups.map().live().stream()
         .map(shard -> groups.of(shard.id()))
         .filter(Objects::nonNull)
         .toList();

@@ -166,7 +166,7 @@ final class TransferCancellation {
    * Tells the source the number by a step without keys. It refuses one if it knows a higher one.
    */
   private CompletableFuture<Reply> fence(Shard shard, long number) {
-    return ShardSpan.place(shard.source(), groups)
+    return ShardLocator.byId(shard.source(), groups)
         .submit(new Command.ShardOp(new ShardCommand.Ingest(number, List.of(), List.of(), 0)))
         .thenCompose(
             reply ->
@@ -177,7 +177,7 @@ final class TransferCancellation {
   }
 
   private CompletableFuture<Reply> ifServed(Shard shard, Supplier<CompletableFuture<Reply>> then) {
-    return ShardSpan.place(shard.source(), groups)
+    return ShardLocator.byId(shard.source(), groups)
         .holds(shard.range())
         .thenCompose(
             source -> {

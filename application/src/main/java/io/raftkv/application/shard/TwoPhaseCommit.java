@@ -110,7 +110,7 @@ final class TwoPhaseCommit {
     return CompletableFuture.allOf(
         from.map(
                 group ->
-                    ShardSpan.place(group, groups)
+                    ShardLocator.byId(group, groups)
                         .claim(
                             new ShardRequest.PrepareAndRead(
                                 new TwoPhaseCommand.Prepare(id, home, keysOf(group)), leases))
@@ -225,7 +225,7 @@ final class TwoPhaseCommit {
         others()
             .map(group -> new TxnIntent.ShardWrites(group, rehearsal.edits(keysOf(group))))
             .toList();
-    return ShardSpan.place(home, groups)
+    return ShardLocator.byId(home, groups)
         .submit(new TwoPhaseCommand.Commit(id, rehearsal.edits(keysOf(home)), owed, answer))
         .thenCompose(
             reply ->
@@ -250,7 +250,7 @@ final class TwoPhaseCommit {
         (group, claim) -> {
           if (claim.refusal() == null) {
             var _ =
-                ShardSpan.place(group, groups).submit(new TwoPhaseCommand.Resolve(id, List.of()));
+                ShardLocator.byId(group, groups).submit(new TwoPhaseCommand.Resolve(id, List.of()));
           }
         });
     return CompletableFuture.completedFuture(reply);

@@ -27,7 +27,7 @@ final class TxnPause {
   /** Pauses the first group and these shards, and waits for their open transactions. */
   TxnPause(LocalReplicas groups, List<Shard> shards) {
     places.add(LocalShard.first(groups));
-    shards.forEach(shard -> places.add(ShardSpan.own(shard, groups)));
+    shards.forEach(shard -> places.add(ShardLocator.ownGroup(shard, groups)));
     long end = System.nanoTime() + DRAINING.toNanos();
     atStart =
         new RetryBudget(groups)

@@ -59,7 +59,7 @@ record WriteRoute(
       route =
           shard != null && shard.isMoving()
               ? route.thenCombine(
-                  ShardSpan.place(shard.source(), groups).holds(shard.range()),
+                  ShardLocator.byId(shard.source(), groups).holds(shard.range()),
                   (known, holds) -> known.withMoving(shard, part, holds))
               : route.thenApply(known -> known.with(part.group(), part));
     }
@@ -124,7 +124,7 @@ record WriteRoute(
     for (Map.Entry<Long, Long> group : asked.entrySet()) {
       known =
           known.thenCombine(
-              ShardSpan.place(group.getKey(), groups)
+              ShardLocator.byId(group.getKey(), groups)
                   .recall(new ShardRequest.LookupOutcome(client, id.sequence(), group.getValue())),
               (one, other) -> worth(one) >= worth(other) ? one : other);
     }

@@ -57,7 +57,7 @@ record WriteRouter(LocalReplicas groups, RequestContext sender, TransactionCount
             known -> {
               ShardResponse answer = KvRequests.recalled(call, known);
               return answer == null
-                  ? ShardSpan.place(holder, groups).write(sender, call, route.nextAttempt())
+                  ? ShardLocator.byId(holder, groups).write(sender, call, route.nextAttempt())
                   : CompletableFuture.completedFuture(answer);
             })
         .thenApply(
