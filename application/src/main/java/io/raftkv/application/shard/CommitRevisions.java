@@ -1,9 +1,9 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.state.DryRun;

@@ -1,12 +1,12 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.service.TxnReplies;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.KeyAccess;

@@ -1,12 +1,12 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.ReadBarrier;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.RequestContext;
 import io.raftkv.application.visit.ShardRequest;
 import io.raftkv.application.visit.ShardResponse;

@@ -1,11 +1,11 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;

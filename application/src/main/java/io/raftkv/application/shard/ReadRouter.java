@@ -1,10 +1,10 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.ReadBarrier;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.RequestContext;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.shard.Shard;

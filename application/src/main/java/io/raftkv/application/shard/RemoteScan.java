@@ -1,9 +1,9 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;

@@ -1,5 +1,6 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.RangeDeletionReply;
@@ -9,7 +10,6 @@ import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.StoreStatistics;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.RequestContext;
 import io.raftkv.application.visit.ShardRequest;
 import io.raftkv.application.visit.ShardResponse;

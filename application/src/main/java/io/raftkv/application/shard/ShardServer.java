@@ -1,10 +1,10 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.visit.FeedRequest;
 import io.raftkv.application.visit.ImageRequest;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.RequestContext;
 import io.raftkv.application.visit.ShardRequest;
 import io.raftkv.application.visit.ShardResponse;

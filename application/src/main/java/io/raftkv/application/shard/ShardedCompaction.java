@@ -1,12 +1,12 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.edge.CallerShards;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.RequestContext;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.access.Denial;

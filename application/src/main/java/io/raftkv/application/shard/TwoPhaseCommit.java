@@ -1,9 +1,9 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.RequestContext;
 import io.raftkv.application.visit.ShardRequest;
 import io.raftkv.application.visit.ShardResponse;

@@ -1,8 +1,8 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadReply;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;

@@ -1,9 +1,9 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.service.TxnReplies;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.RequestContext;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.command.Fence;

@@ -1,5 +1,6 @@
 package io.raftkv.application.visit;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.TwoPhaseCommand;
 import io.raftkv.domain.key.KeyRange;

@@ -72,7 +72,7 @@ public sealed interface ShardResponse
    * @param directoryRevision the revision of the directory that the group knew at that time
    */
   record Found(ReadReply reply, long directoryRevision) implements ShardResponse {
-    Found(ReadReply reply) {
+    public Found(ReadReply reply) {
       this(reply, 0);
     }
   }
@@ -83,7 +83,7 @@ public sealed interface ShardResponse
    * @param directoryRevision as in {@link Found}
    */
   record Listed(PageReply reply, long directoryRevision) implements ShardResponse {
-    Listed(PageReply reply) {
+    public Listed(PageReply reply) {
       this(reply, 0);
     }
   }

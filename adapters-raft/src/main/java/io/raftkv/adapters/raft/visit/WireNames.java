@@ -2,6 +2,7 @@ package io.raftkv.adapters.raft.visit;
 
 import static java.util.Map.entry;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.PageReply;
@@ -16,7 +17,6 @@ import io.raftkv.application.visit.FeedRequest;
 import io.raftkv.application.visit.FeedResponse;
 import io.raftkv.application.visit.ImageRequest;
 import io.raftkv.application.visit.ImageResponse;
-import io.raftkv.application.visit.KvRequest;
 import io.raftkv.application.visit.ShardRequest;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.application.visit.StatsRequest;

@@ -1,17 +1,6 @@
-package io.raftkv.application.visit;
+package io.raftkv.application.api;
 
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.OrderedTransaction;
-import io.raftkv.application.api.OrderedTxnReply;
-import io.raftkv.application.api.PageQuery;
-import io.raftkv.application.api.RangeDeletion;
-import io.raftkv.application.api.RangeDeletionReply;
-import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.ReadFailure;
-import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.Transaction;
-import io.raftkv.application.api.TxnReply;
-import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
