@@ -3,6 +3,7 @@ package io.raftkv.application.access;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTxnReply;
@@ -10,12 +11,12 @@ import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.edge.CallerShards;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
@@ -23,11 +24,9 @@ import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.KeyAccess;
 import io.raftkv.domain.command.Precondition;
-import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -59,40 +58,105 @@ final class AuthorizingStore implements KeyValueStore {
     this.access = access;
   }
 
+  @Override
+  public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+    Denial why = authorize(request);
+    return why == null ? forward(request) : CompletableFuture.completedFuture(request.denied(why));
+  }
+
+  /**
+   * Returns why the caller may not make the request, and audits that; null if the caller may. The
+   * switch must have no default, so that a new kind of request does not compile without a rule.
+   */
+  private @Nullable Denial authorize(KvRequest<?> request) {
+    return switch (request) {
+      case KvRequest.Get get -> denial(caller, Action.READ_KEYS, get.key());
+      case KvRequest.Scan _ -> roleDenial(Action.READ_KEYS);
+      case KvRequest.Put put -> changeDenial(put.put().key(), put.put().precondition());
+      case KvRequest.Delete delete -> changeDenial(delete.key(), delete.precondition());
+      case KvRequest.Batch batch -> batchDenial(batch.changes());
+      case KvRequest.SetTimeToLive set -> denial(caller, Action.WRITE_KEYS, set.key());
+      case KvRequest.Txn txn -> denial(caller, txn.transaction().needs());
+      case KvRequest.OrderedTxn txn -> denial(caller, txn.transaction().needs());
+      case KvRequest.DeleteRange delete -> deletionDenial(delete.deletion());
+      case KvRequest.Compact _ -> denial(Action.COMPACT, access.decide(caller, Action.COMPACT));
+      case KvRequest.BumpRevision _ -> roleDenial(Action.COMPACT);
+    };
+  }
+
+  /** Sends an authorized request on, limited to the caller's keys and leases. Checks the reply. */
+  private <R> CompletableFuture<R> forward(KvRequest<R> request) {
+    return switch (request) {
+      case KvRequest.Get get ->
+          request.futureOf(get, store.execute(get).thenApply(reply -> rechecked(get.key(), reply)));
+      case KvRequest.Scan scan -> request.futureOf(scan, scanReadable(scan.query()));
+      case KvRequest.Put put -> request.futureOf(put, forwardPut(put));
+      case KvRequest.Delete delete ->
+          request.futureOf(delete, audited(delete, delete.key(), store.execute(delete)));
+      case KvRequest.Batch batch -> request.futureOf(batch, forwardBatch(batch));
+      case KvRequest.SetTimeToLive set ->
+          request.futureOf(set, audited(set, set.key(), store.execute(set)));
+      case KvRequest.Txn txn ->
+          request.futureOf(
+              txn,
+              withLeases(txn, missing -> store.txn(missing.replacedIn(txn.transaction()), txn.id()))
+                  .thenApply(reply -> rechecked(txn.transaction(), reply)));
+      case KvRequest.OrderedTxn txn ->
+          request.futureOf(
+              txn,
+              withLeases(txn, missing -> store.txn(missing.replacedIn(txn.transaction()), txn.id()))
+                  .thenApply(reply -> rechecked(txn.transaction(), reply)));
+      case KvRequest.DeleteRange delete -> request.futureOf(delete, deleteWritable(delete));
+      case KvRequest.Compact compact ->
+          request.futureOf(
+              compact,
+              store
+                  .execute(compact)
+                  .thenCompose(reply -> retriedForOwner(compact, reply))
+                  .thenApply(this::auditedCompaction));
+      case KvRequest.BumpRevision bump ->
+          request.futureOf(bump, store.execute(bump).thenApply(this::auditedCompaction));
+    };
+  }
+
+  private @Nullable Denial roleDenial(Action action) {
+    return denial(action, AccessPolicy.decide(caller.rights(), action));
+  }
+
+  /** Returns why the caller may not change the key. A precondition tells about the key. */
+  private @Nullable Denial changeDenial(Key key, Precondition precondition) {
+    Denial why = denial(caller, Action.WRITE_KEYS, key);
+    return why == null && !precondition.equals(Precondition.NONE)
+        ? denial(caller, Action.READ_KEYS, key)
+        : why;
+  }
+
+  private @Nullable Denial batchDenial(List<Command.Change> changes) {
+    for (Command.Change change : changes) {
+      Denial why = changeDenial(change.key(), change.precondition());
+      if (why != null) {
+        return why;
+      }
+    }
+    return null;
+  }
+
+  /** To get the previous values of the deleted keys, the caller must be able to read them. */
+  private @Nullable Denial deletionDenial(RangeDeletion deletion) {
+    Denial why = roleDenial(Action.WRITE_KEYS);
+    return why == null && deletion.previousBytes() != 0
+        ? denial(caller, writable(deletion).stream().map(KeyAccess::toRead))
+        : why;
+  }
+
+  private @Nullable Denial denial(Action action, Decision decision) {
+    return decision instanceof Decision.Denied(Denial why) ? denied(action, null, why) : null;
+  }
+
   private @Nullable Denial denial(Caller who, Action action, Key key) {
     return AccessPolicy.decide(who.rights(), action, key) instanceof Decision.Denied(Denial why)
-        ? denied(action, key.utf8(), why)
+        ? denied(action, key, why)
         : null;
-  }
-
-  /** Records a denial in the audit log, and returns it. */
-  private Denial denied(Action action, String key, Denial why) {
-    access.audit().denied(caller, Auditor.word(action), key, why);
-    return why;
-  }
-
-  private static CompletableFuture<WriteReply> denied(Denial why) {
-    return CompletableFuture.completedFuture(new WriteReply.Denied(why));
-  }
-
-  private CompletableFuture<WriteReply> audited(CompletableFuture<WriteReply> reply, Key key) {
-    return reply.thenApply(ended -> audited(ended, key));
-  }
-
-  /** Records a denial in the audit log if the state machine denies the write. */
-  private WriteReply audited(WriteReply ended, Key key) {
-    if (ended instanceof WriteReply.Denied(Denial why)) {
-      denied(Action.WRITE_KEYS, key.utf8(), why);
-    }
-    return ended;
-  }
-
-  /** Returns why the caller may not make the change. Its precondition tells about the key. */
-  private @Nullable Denial denial(Command.Change change) {
-    Denial why = denial(caller, Action.WRITE_KEYS, change.key());
-    return why == null && !change.precondition().equals(Precondition.NONE)
-        ? denial(caller, Action.READ_KEYS, change.key())
-        : why;
   }
 
   private @Nullable Denial denial(Caller who, Stream<KeyAccess> needs) {
@@ -101,127 +165,141 @@ final class AuthorizingStore implements KeyValueStore {
       KeyAccess need = each.next();
       if (AccessPolicy.decide(who.rights(), need.action(), need.range())
           instanceof Decision.Denied(Denial why)) {
-        Key sole = need.range().soleKey();
-        return denied(need.action(), sole == null ? "" : sole.utf8(), why);
+        return denied(need.action(), need.range().soleKey(), why);
       }
     }
     return null;
   }
 
-  @Override
-  public CompletableFuture<WriteReply> put(Command.Put put, @Nullable RequestId id) {
-    Denial why = denial(put);
-    if (why != null) {
-      return denied(why);
-    }
-    return put.lease() == Command.NO_LEASE
-        ? audited(store.put(put, id), put.key())
-        : attaching(
-                Stream.of(put.lease()),
-                missing -> store.put(missing.replacedIn(put), id),
-                refused -> refused)
-            .thenApply(ended -> audited(ended, put.key()));
-  }
-
-  private <T> CompletableFuture<T> attaching(
-      Stream<Long> leases,
-      Function<MissingLeases, CompletableFuture<T>> write,
-      Function<WriteReply, T> failed) {
-    return new LeaseAccess(store.leases(), caller, access.tenants()).attach(leases, write, failed);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> delete(
-      Key key, Precondition precondition, @Nullable RequestId id) {
-    Denial why = denial(new Command.Delete(key, precondition));
-    return why == null ? audited(store.delete(key, precondition, id), key) : denied(why);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> batch(List<Command.Change> changes, @Nullable RequestId id) {
-    for (Command.Change change : changes) {
-      Denial why = denial(change);
-      if (why != null) {
-        return denied(why);
-      }
-    }
-    return changes.isEmpty()
-        ? store.batch(changes, id)
-        : attaching(
-                leases(changes.stream()),
-                missing -> store.batch(missing.replacedIn(changes), id),
-                refused -> refused)
-            .thenApply(ended -> audited(ended, changes.getFirst().key()));
-  }
-
-  private static Stream<Long> leases(Stream<Command.Change> changes) {
-    return changes
-        .map(change -> change instanceof Command.Put put ? put.lease() : Command.NO_LEASE)
-        .filter(lease -> lease != Command.NO_LEASE);
-  }
-
   /**
-   * Deletes the keys of the ranges that the caller may change. To get their previous values, it
-   * must be able to read them.
+   * Records a denial in the audit log, and returns it. The key is null unless there is just one.
    */
-  @Override
-  public CompletableFuture<RangeDeletionReply> deleteRange(
-      RangeDeletion deletion, @Nullable RequestId id) {
-    if (AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS)
-        instanceof Decision.Denied(Denial why)) {
-      return CompletableFuture.completedFuture(stopped(why, 0));
-    }
-    List<KeyRange> ranges = parts(caller.rights().writable(), deletion.ranges());
-    Denial unseen =
-        deletion.previousBytes() == 0
-            ? null
-            : denial(caller, ranges.stream().map(KeyAccess::toRead));
-    return unseen != null
-        ? CompletableFuture.completedFuture(
-            new RangeDeletionReply.Stopped(0, new WriteReply.Denied(unseen)))
-        : store
-            .deleteRange(deletion.withRanges(ranges), id)
-            .thenApply(
-                ended ->
-                    ended
-                            instanceof
-                            RangeDeletionReply.Stopped(long keys, WriteReply.Denied(Denial why))
-                        ? stopped(why, keys)
-                        : ended);
+  private Denial denied(Action action, @Nullable Key key, Denial why) {
+    access.audit().denied(caller, Auditor.word(action), key == null ? "" : key.utf8(), why);
+    return why;
   }
 
-  private RangeDeletionReply stopped(Denial why, long keys) {
-    return new RangeDeletionReply.Stopped(
-        keys, new WriteReply.Denied(denied(Action.WRITE_KEYS, "", why)));
+  /** Records a denial in the audit log if the state machine denies the write. */
+  private <R> CompletableFuture<R> audited(
+      KvRequest.Write<R> write, @Nullable Key key, CompletableFuture<R> future) {
+    return future.thenApply(
+        reply -> {
+          if (write.failure(reply) instanceof WriteReply.Denied(Denial why)) {
+            denied(Action.WRITE_KEYS, key, why);
+          }
+          return reply;
+        });
   }
 
-  @Override
-  public CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id) {
-    Denial denial = denial(caller, transaction.needs());
-    if (denial != null) {
-      return CompletableFuture.completedFuture(new TxnReply.Failed(new WriteReply.Denied(denial)));
+  private WriteReply auditedCompaction(WriteReply reply) {
+    if (reply instanceof WriteReply.Denied(Denial why)) {
+      denied(Action.COMPACT, null, why);
     }
-    Command.Txn command = transaction.command();
-    return attaching(
-            leases(Stream.concat(command.then().stream(), command.otherwise().stream())),
-            missing -> store.txn(missing.replacedIn(transaction), id),
-            TxnReply.Failed::new)
-        .thenApply(
-            ended ->
-                switch (ended) {
-                  case TxnReply.Failed(WriteReply.Denied(Denial why)) ->
-                      new TxnReply.Failed(
-                          new WriteReply.Denied(denied(Action.WRITE_KEYS, "", why)));
-                  case TxnReply.Done(long revision, boolean _, var _)
-                      when laterDenial(transaction.reads()) != null ->
-                      new TxnReply.Unread(revision, NO_LONGER_VISIBLE);
-                  default -> ended;
-                });
+    return reply;
+  }
+
+  private <R> CompletableFuture<R> withLeases(
+      KvRequest.Write<R> write, Function<MissingLeases, CompletableFuture<R>> send) {
+    return new LeaseAccess(store.leases(), caller, access.tenants())
+        .attach(write.leases(), send, write::failed);
+  }
+
+  private CompletableFuture<WriteReply> forwardPut(KvRequest.Put request) {
+    Command.Put put = request.put();
+    return audited(
+        request,
+        put.key(),
+        put.lease() == Command.NO_LEASE
+            ? store.execute(request)
+            : withLeases(request, missing -> store.put(missing.replacedIn(put), request.id())));
+  }
+
+  private CompletableFuture<WriteReply> forwardBatch(KvRequest.Batch batch) {
+    List<Command.Change> changes = batch.changes();
+    return changes.isEmpty()
+        ? store.execute(batch)
+        : audited(
+            batch,
+            changes.getFirst().key(),
+            withLeases(batch, missing -> store.batch(missing.replacedIn(changes), batch.id())));
+  }
+
+  /** Deletes those keys of the ranges that the caller may change. */
+  private CompletableFuture<RangeDeletionReply> deleteWritable(KvRequest.DeleteRange delete) {
+    RangeDeletion deletion = delete.deletion();
+    return audited(
+        delete, null, store.deleteRange(deletion.withRanges(writable(deletion)), delete.id()));
+  }
+
+  private List<KeyRange> writable(RangeDeletion deletion) {
+    return parts(caller.rights().writable(), deletion.ranges());
+  }
+
+  /** Scans those keys of the ranges that the caller may read. */
+  private CompletableFuture<PageReply> scanReadable(PageQuery query) {
+    return store
+        .scan(query.withRanges(parts(caller.rights().readable(), query.ranges())))
+        .thenCompose(reply -> rechecked(query, reply));
+  }
+
+  private static List<KeyRange> parts(KeyRanges allowed, List<KeyRange> ranges) {
+    List<KeyRange> parts = new ArrayList<>();
+    ranges.forEach(range -> parts.addAll(allowed.intersect(range)));
+    return parts;
+  }
+
+  private ReadReply rechecked(Key key, ReadReply reply) {
+    if (access.callers().isCurrent(caller)) {
+      return reply;
+    }
+    Denial why =
+        switch (access.callers().refreshed(caller)) {
+          case CallerRevalidator.Refreshed.Rejected(Denial gone) ->
+              denied(Action.READ_KEYS, key, gone);
+          case CallerRevalidator.Refreshed.Valid(Caller now) -> denial(now, Action.READ_KEYS, key);
+        };
+    return why == null ? reply : new ReadFailure.Denied(why);
+  }
+
+  /** Scans again if the auth state has changed, because the first result may show too much. */
+  private CompletableFuture<PageReply> rechecked(PageQuery query, PageReply reply) {
+    return access.callers().isCurrent(caller)
+        ? CompletableFuture.completedFuture(reply)
+        : switch (access.callers().refreshed(caller)) {
+          case CallerRevalidator.Refreshed.Rejected(Denial gone) ->
+              CompletableFuture.completedFuture(
+                  new ReadFailure.Denied(denied(Action.READ_KEYS, null, gone)));
+          case CallerRevalidator.Refreshed.Valid(Caller now) -> access.guarded(now).scan(query);
+        };
+  }
+
+  private TxnReply rechecked(Transaction transaction, TxnReply reply) {
+    if (reply instanceof TxnReply.Failed(WriteReply.Denied(Denial why))) {
+      denied(Action.WRITE_KEYS, null, why);
+    }
+    return reply instanceof TxnReply.Done done && laterDenial(transaction.reads()) != null
+        ? new TxnReply.Unread(done.revision(), NO_LONGER_VISIBLE)
+        : reply;
+  }
+
+  private OrderedTxnReply rechecked(OrderedTransaction transaction, OrderedTxnReply reply) {
+    if (reply instanceof OrderedTxnReply.Failed(WriteReply.Denied(Denial why))) {
+      denied(Action.WRITE_KEYS, null, why);
+      return reply;
+    }
+    boolean onlyReads = transaction.onlyReads(); // then no state machine has authorized it
+    Denial lost = laterDenial(onlyReads ? transaction.needs() : transaction.reads());
+    if (lost == null || !(reply instanceof OrderedTxnReply.Done(long revision, var _))) {
+      return reply;
+    }
+    return onlyReads
+        ? new OrderedTxnReply.Failed(new WriteReply.Denied(lost))
+        : new OrderedTxnReply.Unread(revision, NO_LONGER_VISIBLE);
   }
 
   /**
-   * Returns why the caller may no longer do one of the reads, if the directory has changed since it
-   * was judged. The state machine judges only what a command contains.
+   * Returns why the caller may no longer do one of the reads, if the auth state has changed since
+   * the first check. The state machine authorizes only what a command contains.
    */
   private @Nullable Denial laterDenial(Stream<KeyAccess> reads) {
     if (access.callers().isCurrent(caller)) {
@@ -237,115 +315,19 @@ final class AuthorizingStore implements KeyValueStore {
     };
   }
 
-  @Override
-  public CompletableFuture<OrderedTxnReply> txn(
-      OrderedTransaction transaction, @Nullable RequestId id) {
-    Denial denial = denial(caller, transaction.needs());
-    return denial != null
-        ? CompletableFuture.completedFuture(
-            new OrderedTxnReply.Failed(new WriteReply.Denied(denial)))
-        : attaching(
-                transaction.leases(),
-                missing -> store.txn(missing.replacedIn(transaction), id),
-                OrderedTxnReply.Failed::new)
-            .thenApply(ended -> judgedAgain(transaction, ended));
-  }
-
-  private OrderedTxnReply judgedAgain(OrderedTransaction transaction, OrderedTxnReply ended) {
-    if (ended instanceof OrderedTxnReply.Failed(WriteReply.Denied(Denial why))) {
-      return new OrderedTxnReply.Failed(new WriteReply.Denied(denied(Action.WRITE_KEYS, "", why)));
-    }
-    boolean onlyReads = transaction.onlyReads(); // then no state machine has judged it
-    Denial lost = laterDenial(onlyReads ? transaction.needs() : transaction.reads());
-    if (lost == null || !(ended instanceof OrderedTxnReply.Done(long revision, var _))) {
-      return ended;
-    }
-    return onlyReads
-        ? new OrderedTxnReply.Failed(new WriteReply.Denied(lost))
-        : new OrderedTxnReply.Unread(revision, NO_LONGER_VISIBLE);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> compact(long revision) {
-    return new GuardedHistory(store, caller, access).compact(revision);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> leapAhead(long above) {
-    return new GuardedHistory(store, caller, access).leapAhead(above);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> setTimeToLive(
-      Key key, @Nullable Duration timeToLive, @Nullable RequestId id) {
-    Denial why = denial(caller, Action.WRITE_KEYS, key);
-    return why == null ? audited(store.setTimeToLive(key, timeToLive, id), key) : denied(why);
-  }
-
-  @Override
-  public CompletableFuture<ReadReply> get(Key key, ReadConsistency consistency) {
-    return read(key, () -> store.get(key, consistency));
-  }
-
-  @Override
-  public CompletableFuture<ReadReply> getAt(Key key, long revision, ReadConsistency consistency) {
-    return read(key, () -> store.getAt(key, revision, consistency));
-  }
-
-  /** Starts a read. */
-  private interface Read {
-    CompletableFuture<ReadReply> begin();
-  }
-
-  private CompletableFuture<ReadReply> read(Key key, Read read) {
-    Denial why = denial(caller, Action.READ_KEYS, key);
-    return why == null
-        ? read.begin().thenApply(reply -> rejudged(key, reply))
-        : CompletableFuture.completedFuture(new ReadFailure.Denied(why));
-  }
-
-  private ReadReply rejudged(Key key, ReadReply reply) {
-    if (access.callers().isCurrent(caller)) {
-      return reply;
-    }
-    Denial why =
-        switch (access.callers().refreshed(caller)) {
-          case CallerRevalidator.Refreshed.Rejected(Denial gone) ->
-              denied(Action.READ_KEYS, key.utf8(), gone);
-          case CallerRevalidator.Refreshed.Valid(Caller now) -> denial(now, Action.READ_KEYS, key);
-        };
-    return why == null ? reply : new ReadFailure.Denied(why);
-  }
-
-  @Override
-  public CompletableFuture<PageReply> scan(PageQuery query) {
-    Decision decision = AccessPolicy.decide(caller.rights(), Action.READ_KEYS);
-    return decision instanceof Decision.Denied(Denial why)
-        ? CompletableFuture.completedFuture(deniedPage(why))
-        : store
-            .scan(query.withRanges(parts(caller.rights().readable(), query.ranges())))
-            .thenCompose(reply -> rejudged(query, reply));
-  }
-
-  private static List<KeyRange> parts(KeyRanges allowed, List<KeyRange> ranges) {
-    List<KeyRange> parts = new ArrayList<>();
-    ranges.forEach(range -> parts.addAll(allowed.intersect(range)));
-    return parts;
-  }
-
-  /** Scans again if the directory has changed, because the first result may show too much. */
-  private CompletableFuture<PageReply> rejudged(PageQuery query, PageReply reply) {
-    return access.callers().isCurrent(caller)
-        ? CompletableFuture.completedFuture(reply)
-        : switch (access.callers().refreshed(caller)) {
-          case CallerRevalidator.Refreshed.Rejected(Denial gone) ->
-              CompletableFuture.completedFuture(deniedPage(gone));
-          case CallerRevalidator.Refreshed.Valid(Caller now) -> access.guarded(now).scan(query);
-        };
-  }
-
-  private PageReply deniedPage(Denial why) {
-    return new ReadFailure.Denied(denied(Action.READ_KEYS, "", why));
+  /**
+   * Retries the compaction of a user's own shard if the auth state has changed meanwhile. The state
+   * machine then authorizes it again, and does not know whose shard it is.
+   */
+  private CompletableFuture<WriteReply> retriedForOwner(
+      KvRequest.Compact compact, WriteReply reply) {
+    return reply instanceof WriteReply.Denied
+            && !access.callers().isCurrent(caller)
+            && access.callers().refreshed(caller)
+                instanceof CallerRevalidator.Refreshed.Valid(Caller now)
+            && new CallerShards(now, access.shards()).mayCompact()
+        ? access.guarded(now).execute(compact)
+        : CompletableFuture.completedFuture(reply);
   }
 
   @Override

@@ -25,6 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 public interface KeyValueStore {
   /**
+   * Executes a request. The methods below describe the requests. They only create one and call this
+   * method, so an implementation overrides none of them.
+   */
+  <R> CompletableFuture<R> execute(KvRequest<R> request);
+
+  /**
    * Sets the value of the key. The outcome is {@code Written} or {@code PreconditionFailed}.
    *
    * @param timeToLive a positive time until the key expires; null if it never expires
@@ -42,37 +48,55 @@ public interface KeyValueStore {
    * Sets the value of a key that may be attached to a lease. The outcome is {@code Written}, {@code
    * PreconditionFailed} or {@code LeaseNotFound}.
    */
-  CompletableFuture<WriteReply> put(Command.Put put, @Nullable RequestId id);
+  default CompletableFuture<WriteReply> put(Command.Put put, @Nullable RequestId id) {
+    return execute(new KvRequest.Put(put, id));
+  }
 
   /** Deletes the key. The outcome is {@code Deleted} or {@code PreconditionFailed}. */
-  CompletableFuture<WriteReply> delete(Key key, Precondition precondition, @Nullable RequestId id);
+  default CompletableFuture<WriteReply> delete(
+      Key key, Precondition precondition, @Nullable RequestId id) {
+    return execute(new KvRequest.Delete(key, precondition, id));
+  }
 
   /**
    * Applies all changes at one revision, or none of them. The outcome is {@code BatchApplied} or
    * {@code PreconditionFailed}.
    */
-  CompletableFuture<WriteReply> batch(List<Command.Change> changes, @Nullable RequestId id);
+  default CompletableFuture<WriteReply> batch(
+      List<Command.Change> changes, @Nullable RequestId id) {
+    return execute(new KvRequest.Batch(changes, id));
+  }
 
   /**
    * Deletes all keys of the ranges. Unless the caller asks for one revision, other writes go on
    * meanwhile. A retry with the same request id continues an unfinished deletion.
    */
-  CompletableFuture<RangeDeletionReply> deleteRange(RangeDeletion deletion, @Nullable RequestId id);
+  default CompletableFuture<RangeDeletionReply> deleteRange(
+      RangeDeletion deletion, @Nullable RequestId id) {
+    return execute(new KvRequest.DeleteRange(deletion, id));
+  }
 
   /** Applies a transaction in one step: compares, then runs one of its two lists of operations. */
-  CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id);
+  default CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id) {
+    return execute(new KvRequest.Txn(transaction, id));
+  }
 
   /**
    * Applies a transaction whose reads see the writes before them. It compares, then runs one of its
    * two lists of operations, in one step.
    */
-  CompletableFuture<OrderedTxnReply> txn(OrderedTransaction transaction, @Nullable RequestId id);
+  default CompletableFuture<OrderedTxnReply> txn(
+      OrderedTransaction transaction, @Nullable RequestId id) {
+    return execute(new KvRequest.OrderedTxn(transaction, id));
+  }
 
   /**
    * Makes the revisions before this one unreadable on all nodes. The outcome is {@code Compacted},
    * {@code AlreadyCompacted} or {@code RevisionNotReached}.
    */
-  CompletableFuture<WriteReply> compact(long revision);
+  default CompletableFuture<WriteReply> compact(long revision) {
+    return execute(new KvRequest.Compact(revision));
+  }
 
   /**
    * Makes revisions go on far above a revision of another store, from which clients are to move
@@ -81,26 +105,36 @@ public interface KeyValueStore {
    *
    * @param above at most {@link io.raftkv.domain.command.Command.BumpRevision#ABOVE_MAX}
    */
-  CompletableFuture<WriteReply> leapAhead(long above);
+  default CompletableFuture<WriteReply> leapAhead(long above) {
+    return execute(new KvRequest.BumpRevision(above));
+  }
 
   /**
    * Changes the time to live of the key. The outcome is {@code DeadlineSet} or {@code KeyNotFound}.
    *
    * @param timeToLive a positive time until the key expires; null removes the deadline
    */
-  CompletableFuture<WriteReply> setTimeToLive(
-      Key key, @Nullable Duration timeToLive, @Nullable RequestId id);
+  default CompletableFuture<WriteReply> setTimeToLive(
+      Key key, @Nullable Duration timeToLive, @Nullable RequestId id) {
+    return execute(new KvRequest.SetTimeToLive(key, timeToLive, id));
+  }
 
   /** Reads the current value of the key. */
-  CompletableFuture<ReadReply> get(Key key, ReadConsistency consistency);
+  default CompletableFuture<ReadReply> get(Key key, ReadConsistency consistency) {
+    return execute(new KvRequest.Get(key, KvRequest.Get.NOW, consistency));
+  }
 
-  /** Reads the value that the key had at the revision. */
-  CompletableFuture<ReadReply> getAt(Key key, long revision, ReadConsistency consistency);
+  /** Reads the value that the key had at the revision, which is not negative. */
+  default CompletableFuture<ReadReply> getAt(Key key, long revision, ReadConsistency consistency) {
+    return execute(new KvRequest.Get(key, revision, consistency));
+  }
 
   /**
    * Reads a page of keys, all at one revision. The thread that completes the future does the scan.
    */
-  CompletableFuture<PageReply> scan(PageQuery query);
+  default CompletableFuture<PageReply> scan(PageQuery query) {
+    return execute(new KvRequest.Scan(query));
+  }
 
   /** Returns the leases to which keys can be attached. */
   Leases leases();

@@ -2,37 +2,28 @@ package io.raftkv.application.rooted;
 
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTxnReply;
-import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
-import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
-import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.KeyAccess;
-import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
-import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The keys below a root, as a store of their own. The revisions are those of their shard. */
 final class NamespacedStore implements KeyValueStore {
-  private static final WriteReply TOO_LONG = new WriteReply.Refused(Refusal.TOO_LARGE);
-
   private final KeyValueStore store;
   private final Namespace root;
   private final NamespacedCommands commands;
@@ -43,36 +34,85 @@ final class NamespacedStore implements KeyValueStore {
     this.commands = new NamespacedCommands(root);
   }
 
-  private CompletableFuture<WriteReply> write(
-      Key key, Supplier<CompletableFuture<WriteReply>> request) {
-    return root.hasRoomFor(key) ? request.get() : CompletableFuture.completedFuture(TOO_LONG);
+  @Override
+  public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+    return switch (request) {
+      case KvRequest.Get get when root.hasRoomFor(get.key()) ->
+          request.futureOf(
+              get,
+              store.execute(
+                  new KvRequest.Get(root.toStore(get.key()), get.revision(), get.consistency())));
+      case KvRequest.Put put when root.hasRoomFor(put.put().key()) ->
+          request.futureOf(put, store.put(commands.put(put.put()), put.id()));
+      case KvRequest.Delete delete when root.hasRoomFor(delete.key()) ->
+          request.futureOf(
+              delete, store.delete(root.toStore(delete.key()), delete.precondition(), delete.id()));
+      case KvRequest.SetTimeToLive set when root.hasRoomFor(set.key()) ->
+          request.futureOf(
+              set, store.setTimeToLive(root.toStore(set.key()), set.timeToLive(), set.id()));
+      case KvRequest.Batch batch when hasRoomFor(batch.changes()) ->
+          request.futureOf(batch, forward(batch));
+      case KvRequest.Txn txn when hasRoomFor(txn.transaction().needs()) ->
+          request.futureOf(txn, forward(txn));
+      case KvRequest.OrderedTxn txn when hasRoomFor(txn.transaction().needs()) ->
+          request.futureOf(txn, forward(txn));
+      // One of the keys is too long with the root in front of it.
+      case KvRequest.Get _,
+          KvRequest.Put _,
+          KvRequest.Delete _,
+          KvRequest.SetTimeToLive _,
+          KvRequest.Batch _,
+          KvRequest.Txn _,
+          KvRequest.OrderedTxn _ ->
+          CompletableFuture.completedFuture(request.refused(Refusal.TOO_LARGE));
+      case KvRequest.Scan scan -> request.futureOf(scan, forward(scan));
+      case KvRequest.DeleteRange delete -> request.futureOf(delete, forward(delete));
+      case KvRequest.Compact _, KvRequest.BumpRevision _ -> store.execute(request);
+    };
   }
 
-  @Override
-  public CompletableFuture<WriteReply> put(Command.Put put, @Nullable RequestId id) {
-    return write(put.key(), () -> store.put(commands.put(put), id));
+  private CompletableFuture<WriteReply> forward(KvRequest.Batch batch) {
+    List<Command.Change> changes = batch.changes().stream().map(commands::change).toList();
+    return store.batch(changes, changes.isEmpty() ? null : batch.id());
   }
 
-  @Override
-  public CompletableFuture<WriteReply> delete(
-      Key key, Precondition precondition, @Nullable RequestId id) {
-    return write(key, () -> store.delete(root.toStore(key), precondition, id));
+  private CompletableFuture<TxnReply> forward(KvRequest.Txn txn) {
+    Transaction transaction = txn.transaction();
+    return store.txn(commands.transaction(transaction), ifKeys(transaction.needs(), txn.id()));
   }
 
-  @Override
-  public CompletableFuture<WriteReply> batch(List<Command.Change> changes, @Nullable RequestId id) {
-    return changes.stream().allMatch(change -> root.hasRoomFor(change.key()))
-        ? store.batch(
-            changes.stream().map(commands::change).toList(), changes.isEmpty() ? null : id)
-        : CompletableFuture.completedFuture(TOO_LONG);
-  }
-
-  @Override
-  public CompletableFuture<RangeDeletionReply> deleteRange(
-      RangeDeletion deletion, @Nullable RequestId id) {
-    List<KeyRange> ranges = root.toStore(deletion.ranges());
+  private CompletableFuture<OrderedTxnReply> forward(KvRequest.OrderedTxn txn) {
+    OrderedTransaction transaction = txn.transaction();
     return store
-        .deleteRange(deletion.withRanges(ranges), ranges.isEmpty() ? null : id)
+        .txn(commands.transaction(transaction), ifKeys(transaction.needs(), txn.id()))
+        .thenApply(
+            reply ->
+                reply instanceof OrderedTxnReply.Done(long revision, var chosen)
+                    ? new OrderedTxnReply.Done(revision, chosen(chosen))
+                    : reply);
+  }
+
+  private CompletableFuture<PageReply> forward(KvRequest.Scan scan) {
+    return store
+        .scan(scan.query().withRanges(root.toStore(scan.query().ranges())))
+        .thenApply(
+            reply ->
+                switch (reply) {
+                  case PageReply.Page page ->
+                      new PageReply.Page(
+                          root.toCaller(page.entries()),
+                          page.hasMore(),
+                          page.storeRevision(),
+                          page.total(),
+                          page.currentRevision());
+                  case ReadFailure failure -> failure;
+                });
+  }
+
+  private CompletableFuture<RangeDeletionReply> forward(KvRequest.DeleteRange delete) {
+    List<KeyRange> ranges = root.toStore(delete.deletion().ranges());
+    return store
+        .deleteRange(delete.deletion().withRanges(ranges), ranges.isEmpty() ? null : delete.id())
         .thenApply(
             reply ->
                 switch (reply) {
@@ -97,25 +137,8 @@ final class NamespacedStore implements KeyValueStore {
         .allMatch(key -> key == null || root.hasRoomFor(key));
   }
 
-  @Override
-  public CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id) {
-    return hasRoomFor(transaction.needs())
-        ? store.txn(commands.transaction(transaction), ifKeys(transaction.needs(), id))
-        : CompletableFuture.completedFuture(new TxnReply.Failed(TOO_LONG));
-  }
-
-  @Override
-  public CompletableFuture<OrderedTxnReply> txn(
-      OrderedTransaction transaction, @Nullable RequestId id) {
-    return hasRoomFor(transaction.needs())
-        ? store
-            .txn(commands.transaction(transaction), ifKeys(transaction.needs(), id))
-            .thenApply(
-                reply ->
-                    reply instanceof OrderedTxnReply.Done(long revision, var chosen)
-                        ? new OrderedTxnReply.Done(revision, chosen(chosen))
-                        : reply)
-        : CompletableFuture.completedFuture(new OrderedTxnReply.Failed(TOO_LONG));
+  private boolean hasRoomFor(List<Command.Change> changes) {
+    return changes.stream().allMatch(change -> root.hasRoomFor(change.key()));
   }
 
   private OrderedTxnReply.Chosen chosen(OrderedTxnReply.Chosen chosen) {
@@ -131,58 +154,6 @@ final class NamespacedStore implements KeyValueStore {
           new OrderedTxnReply.Result.Nested(chosen(chosen));
       case OrderedTxnReply.Result.Written _, OrderedTxnReply.Result.Deleted _ -> result;
     };
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> compact(long revision) {
-    return store.compact(revision);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> leapAhead(long above) {
-    return store.leapAhead(above);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> setTimeToLive(
-      Key key, @Nullable Duration timeToLive, @Nullable RequestId id) {
-    return write(key, () -> store.setTimeToLive(root.toStore(key), timeToLive, id));
-  }
-
-  private CompletableFuture<ReadReply> read(
-      Key key, Supplier<CompletableFuture<ReadReply>> request) {
-    return root.hasRoomFor(key)
-        ? request.get()
-        : CompletableFuture.completedFuture(new ReadFailure.Refused(Refusal.TOO_LARGE));
-  }
-
-  @Override
-  public CompletableFuture<ReadReply> get(Key key, ReadConsistency consistency) {
-    return read(key, () -> store.get(root.toStore(key), consistency));
-  }
-
-  @Override
-  public CompletableFuture<ReadReply> getAt(Key key, long revision, ReadConsistency consistency) {
-    return read(key, () -> store.getAt(root.toStore(key), revision, consistency));
-  }
-
-  @Override
-  public CompletableFuture<PageReply> scan(PageQuery query) {
-    List<KeyRange> ranges = root.toStore(query.ranges());
-    return store
-        .scan(query.withRanges(ranges))
-        .thenApply(
-            reply ->
-                switch (reply) {
-                  case PageReply.Page page ->
-                      new PageReply.Page(
-                          root.toCaller(page.entries()),
-                          page.hasMore(),
-                          page.storeRevision(),
-                          page.total(),
-                          page.currentRevision());
-                  case ReadFailure failure -> failure;
-                });
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.raftkv.application.service;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTxnReply;
@@ -15,8 +16,6 @@ import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.StoreStatistics;
-import io.raftkv.application.api.Transaction;
-import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.port.LeaseRenewer;
 import io.raftkv.application.port.PointReadCache;
@@ -27,15 +26,15 @@ import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.Outcome;
-import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.state.KeySpace;
 import io.raftkv.domain.state.MemoryEstimate;
 import io.raftkv.domain.state.StateMachine;
-import java.time.Duration;
+import io.raftkv.domain.state.VersionedValue;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -48,11 +47,12 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicatedStore implements KeyValueStore {
   private static final CompletableFuture<ReadBarrier.Reached> RECOVERING =
       CompletableFuture.completedFuture(new ReadBarrier.Reached(Refusal.RECOVERING));
+  private static final ReadFailure MOVED = new ReadFailure.Refused(Refusal.MOVED);
 
   private final GroupCommit groupCommit;
   private final ReadGate readGate;
   private final StateMachine stateMachine;
-  private final PointReads points;
+  private final PointReadCache cache;
   private final InstantSource clock;
   private final Deadlines deadlines;
   private final Quota quota;
@@ -99,7 +99,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.groupCommit = groupCommit;
     this.readGate = readGate;
     this.stateMachine = stateMachine;
-    this.points = new PointReads(stateMachine, cache);
+    this.cache = cache;
     this.clock = clock;
     this.deadlines = new Deadlines(clock);
     this.quota = new Quota(stateMachine, quotaBytes);
@@ -122,7 +122,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.groupCommit = base.groupCommit;
     this.readGate = base.readGate;
     this.stateMachine = base.stateMachine;
-    this.points = base.points;
+    this.cache = base.cache;
     this.clock = base.clock;
     this.deadlines = base.deadlines;
     this.quota = base.quota;
@@ -237,47 +237,60 @@ public final class ReplicatedStore implements KeyValueStore {
   }
 
   @Override
-  public CompletableFuture<WriteReply> put(Command.Put put, @Nullable RequestId id) {
-    counts.puts.increment();
-    return submit(put, id);
+  public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+    return switch (request) {
+      case KvRequest.Get get -> request.futureOf(get, readKey(get));
+      case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan.query()));
+      case KvRequest.Put put -> {
+        counts.puts.increment();
+        yield request.futureOf(put, submit(put.put(), put.id()));
+      }
+      case KvRequest.Delete delete -> {
+        counts.deletes.increment();
+        Command command = new Command.Delete(delete.key(), delete.precondition());
+        yield request.futureOf(delete, submit(command, delete.id()));
+      }
+      case KvRequest.Batch batch -> {
+        counts.add(batch.changes());
+        yield request.futureOf(batch, submit(new Command.Batch(batch.changes()), batch.id()));
+      }
+      case KvRequest.SetTimeToLive set -> {
+        Command command = new Command.SetDeadline(set.key(), deadlines.after(set.timeToLive()));
+        yield request.futureOf(set, submit(command, set.id()));
+      }
+      case KvRequest.Txn txn -> request.futureOf(txn, txnWrites(txn.id()).run(txn.transaction()));
+      case KvRequest.OrderedTxn txn ->
+          request.futureOf(txn, runOrdered(txn.transaction(), txn.id()));
+      case KvRequest.DeleteRange delete ->
+          request.futureOf(delete, deleteInSteps(delete.deletion(), delete.id()));
+      case KvRequest.Compact compact ->
+          request.futureOf(
+              compact,
+              submit(new Command.Compact(compact.revision()), null).thenCompose(this::appliedHere));
+      case KvRequest.BumpRevision bump ->
+          request.futureOf(bump, submit(new Command.BumpRevision(bump.above()), null));
+    };
   }
 
-  @Override
-  public CompletableFuture<WriteReply> delete(
-      Key key, Precondition precondition, @Nullable RequestId id) {
-    counts.deletes.increment();
-    return submit(new Command.Delete(key, precondition), id);
+  private TxnWrites txnWrites(@Nullable RequestId id) {
+    return new TxnWrites(this, stateMachine, counts, authority, id);
   }
 
-  @Override
-  public CompletableFuture<WriteReply> batch(List<Command.Change> changes, @Nullable RequestId id) {
-    counts.add(changes);
-    return submit(new Command.Batch(changes), id);
-  }
-
-  @Override
-  public CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id) {
-    return new TxnWrites(this, stateMachine, counts, authority, id).run(transaction);
-  }
-
-  @Override
-  public CompletableFuture<OrderedTxnReply> txn(
+  private CompletableFuture<OrderedTxnReply> runOrdered(
       OrderedTransaction transaction, @Nullable RequestId id) {
     OrderedTxnReply.Fault fault = OrderedTxnValidator.fault(transaction);
     if (fault != null) {
       return CompletableFuture.completedFuture(new OrderedTxnReply.Invalid(fault));
     }
-    if (transaction.onlyReads()) {
-      return ReadOnlyTxn.reply(this, stateMachine, transaction);
-    }
-    return new TxnWrites(this, stateMachine, counts, authority, id).run(transaction);
+    return transaction.onlyReads()
+        ? ReadOnlyTxn.reply(this, stateMachine, transaction)
+        : txnWrites(id).run(transaction);
   }
 
-  @Override
-  public CompletableFuture<RangeDeletionReply> deleteRange(
+  private CompletableFuture<RangeDeletionReply> deleteInSteps(
       RangeDeletion deletion, @Nullable RequestId id) {
     return new ChunkedDelete(
-            deletion, command -> submitStep(command, id, deletion.partOf()), this::scan)
+            deletion, command -> submitStep(command, id, deletion.partOf()), this::readPage)
         .begin()
         .thenApply(counts::counted);
   }
@@ -296,11 +309,6 @@ public final class ReplicatedStore implements KeyValueStore {
                     : CompletableFuture.completedFuture(reply));
   }
 
-  @Override
-  public CompletableFuture<WriteReply> compact(long revision) {
-    return submit(new Command.Compact(revision), null).thenCompose(this::appliedHere);
-  }
-
   /**
    * Returns the reply to a compaction once this node has applied it, too. Otherwise a watch that
    * the caller opens next at a follower could begin before the compaction, and would never end.
@@ -309,17 +317,6 @@ public final class ReplicatedStore implements KeyValueStore {
     return reply instanceof WriteReply.Applied
         ? whenReadable(ReadConsistency.LINEARIZABLE).handle((_, _) -> reply)
         : CompletableFuture.completedFuture(reply);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> leapAhead(long above) {
-    return submit(new Command.BumpRevision(above), null);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> setTimeToLive(
-      Key key, @Nullable Duration timeToLive, @Nullable RequestId id) {
-    return submit(new Command.SetDeadline(key, deadlines.after(timeToLive)), id);
   }
 
   @Override
@@ -333,30 +330,61 @@ public final class ReplicatedStore implements KeyValueStore {
         this, stateMachine, leaseQuestions, clock, authority, KeyRanges.ALL);
   }
 
-  @Override
-  public CompletableFuture<ReadReply> get(Key key, ReadConsistency consistency) {
+  private CompletableFuture<ReadReply> readKey(KvRequest.Get get) {
     counts.gets.increment();
-    return whenSettled(consistency, List.of(KeyRange.of(key)))
-        .thenApply(
-            reached ->
-                reached.refusal() == null
-                    ? points.newest(key)
-                    : new ReadFailure.Refused(reached.refusal()));
+    boolean isNow = get.revision() == KvRequest.Get.NOW;
+    CompletableFuture<ReadBarrier.Reached> barrier =
+        isNow
+            ? whenSettled(get.consistency(), List.of(KeyRange.of(get.key())))
+            : whenReadable(get.consistency());
+    return barrier.thenApply(
+        reached -> {
+          if (reached.refusal() != null) {
+            return get.refused(reached.refusal());
+          }
+          return isNow ? newest(get.key()) : versionAt(get.key(), get.revision());
+        });
   }
 
-  @Override
-  public CompletableFuture<ReadReply> getAt(Key key, long revision, ReadConsistency consistency) {
-    counts.gets.increment();
-    return whenReadable(consistency)
-        .thenApply(
-            reached ->
-                reached.refusal() == null
-                    ? points.versionAt(key, revision)
-                    : new ReadFailure.Refused(reached.refusal()));
+  /** Reads the current value. Needs no lock, and no write waits for it. */
+  private ReadReply newest(Key key) {
+    while (true) {
+      AppliedState view = stateMachine.view();
+      KeySpace keySpace = stateMachine.keySpace(); // read after the view: an install may replace it
+      VersionedValue newest = cache.get(key, keySpace::newest);
+      VersionedValue versioned = newest == null ? null : newest.at(view.revision());
+      if (!stateMachine.territory().holds(key)) {
+        return MOVED;
+      }
+      if (keySpace.floor() <= view.revision()) {
+        return replyOf(versioned, view);
+      }
+      // Compaction has passed this view, so a newer view exists already.
+    }
   }
 
-  @Override
-  public CompletableFuture<PageReply> scan(PageQuery query) {
+  private ReadReply versionAt(Key key, long revision) {
+    AppliedState view = stateMachine.view();
+    KeySpace keySpace = stateMachine.keySpace();
+    if (revision > view.revision()) {
+      return stateMachine.territory().holds(key) ? new ReadFailure.NotYet(view.revision()) : MOVED;
+    }
+    VersionedValue newest = keySpace.newest(key);
+    VersionedValue versioned = newest == null ? null : newest.at(revision);
+    long floor = keySpace.floor();
+    if (!stateMachine.territory().holds(key)) {
+      return MOVED;
+    }
+    return revision < floor ? new ReadFailure.Compacted(floor) : replyOf(versioned, view);
+  }
+
+  private static ReadReply replyOf(@Nullable VersionedValue versioned, AppliedState view) {
+    return versioned == null || versioned.isTombstone()
+        ? new ReadReply.NotFound(view.revision())
+        : new ReadReply.Found(versioned, view.revision());
+  }
+
+  private CompletableFuture<PageReply> readPage(PageQuery query) {
     return whenSettled(query.consistency(), query.revision() == 0 ? query.ranges() : List.of())
         .thenApply(
             reached ->
@@ -388,6 +416,6 @@ public final class ReplicatedStore implements KeyValueStore {
         view.revision(),
         view.appliedIndex(),
         view.hash().hex(),
-        points.cache().statistics());
+        cache.statistics());
   }
 }

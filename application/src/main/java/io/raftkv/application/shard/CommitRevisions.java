@@ -4,7 +4,7 @@ import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
-import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.state.DryRun;
 import io.raftkv.domain.state.KeyEntry;
@@ -21,24 +21,32 @@ import java.util.function.ToLongFunction;
  * @param ofKey the revision at which the group of a key has written
  */
 record CommitRevisions(DryRun rehearsal, long home, ToLongFunction<Key> ofKey) {
-  ShardResponse reply(KvRequest.Write call) {
-    ShardResponse reply = KvRequests.reply(call, rehearsal.outcome(), rehearsal);
+  <R> R reply(KvRequest.Write<R> call) {
+    Outcome outcome = rehearsal.outcome();
+    return switch (call) {
+      case KvRequest.Txn txn ->
+          call.replyOf(txn, in(KvRequests.reply(txn, outcome, rehearsal), txn.transaction()));
+      case KvRequest.OrderedTxn txn ->
+          call.replyOf(txn, in(KvRequests.reply(txn, outcome, rehearsal)));
+      case KvRequest.PlainWrite _, KvRequest.DeleteRange _ ->
+          KvRequests.reply(call, outcome.at(home), rehearsal);
+    };
+  }
+
+  private OrderedTxnReply in(OrderedTxnReply reply) {
     return switch (reply) {
-      case ShardResponse.Written _, ShardResponse.RangeDeleted _ ->
-          KvRequests.reply(call, rehearsal.outcome().at(home), rehearsal);
-      case ShardResponse.Ran(TxnReply.Done done) when call instanceof KvRequest.Txn run ->
-          new ShardResponse.Ran(in(done, run.transaction()));
-      case ShardResponse.Ran(TxnReply.Unread(_, String why)) ->
-          new ShardResponse.Ran(new TxnReply.Unread(home, why));
-      case ShardResponse.RanOrdered(OrderedTxnReply.Done(_, var chosen)) ->
-          new ShardResponse.RanOrdered(new OrderedTxnReply.Done(home, in(chosen)));
-      case ShardResponse.RanOrdered(OrderedTxnReply.Unread(_, String why)) ->
-          new ShardResponse.RanOrdered(new OrderedTxnReply.Unread(home, why));
+      case OrderedTxnReply.Done(_, var chosen) -> new OrderedTxnReply.Done(home, in(chosen));
+      case OrderedTxnReply.Unread(_, String why) -> new OrderedTxnReply.Unread(home, why);
       default -> reply;
     };
   }
 
-  private TxnReply in(TxnReply.Done done, Transaction transaction) {
+  private TxnReply in(TxnReply reply, Transaction transaction) {
+    if (!(reply instanceof TxnReply.Done done)) {
+      return reply instanceof TxnReply.Unread(_, String why)
+          ? new TxnReply.Unread(home, why)
+          : reply;
+    }
     List<TxnReply.Result> results = new ArrayList<>(done.results());
     for (int i = 0; i < results.size(); i++) {
       if (results.get(i) instanceof TxnReply.Result.Read(VersionedValue found) && found != null) {

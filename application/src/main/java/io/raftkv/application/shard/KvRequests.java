@@ -1,17 +1,13 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.KvRequest;
-import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
-import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.service.TxnReplies;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.command.KeyAccess;
 import io.raftkv.domain.command.Outcome;
-import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.DedupRules;
 import io.raftkv.domain.state.DryRun;
 import io.raftkv.domain.state.KeyChange;
@@ -21,26 +17,17 @@ import io.raftkv.domain.state.VersionedValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Translates between a write and its command, where no single group does that. */
+/**
+ * Translates a write into its command, and an outcome into its reply, where no single group does
+ * that: in a two-phase commit, and for a retry whose outcome another group remembers.
+ */
 final class KvRequests {
   private KvRequests() {}
 
-  /** Returns all keys that the write can read or change. */
-  static List<KeyRange> ranges(KvRequest.Write call) {
-    Stream<KeyAccess> needs =
-        switch (call) {
-          case KvRequest.Txn(var transaction, _) -> transaction.needs();
-          case KvRequest.OrderedTxn(var transaction, _) -> transaction.needs();
-          default -> KeyAccess.of(command(call));
-        };
-    return needs.map(KeyAccess::range).toList();
-  }
-
   /** Returns the command of the write. A time to live is left out, since a group measures it. */
-  static Command command(KvRequest.Write call) {
+  static Command command(KvRequest.Write<?> call) {
     return switch (call) {
       case KvRequest.Put(var put, _) -> put;
       case KvRequest.Delete(var key, var precondition, _) -> new Command.Delete(key, precondition);
@@ -57,7 +44,7 @@ final class KvRequests {
   }
 
   /** Returns the reply to a write that must not be applied again; null if it is new. */
-  static @Nullable ShardResponse recalled(KvRequest.Write call, ShardResponse.StoredOutcome known) {
+  static <R> @Nullable R recalled(KvRequest.Write<R> call, ShardResponse.StoredOutcome known) {
     if (known.outcome() != null) {
       return reply(call, DedupRules.answerOf(command(call), known.outcome()), null);
     }
@@ -69,27 +56,18 @@ final class KvRequests {
    *
    * @param keys the keys before and after the write; null if they are no longer known
    */
-  static ShardResponse reply(KvRequest.Write call, Outcome outcome, @Nullable DryRun keys) {
+  static <R> R reply(KvRequest.Write<R> call, Outcome outcome, @Nullable DryRun keys) {
     KeySpace keySpace = keys == null ? null : keys.keySpace();
     return switch (call) {
-      case KvRequest.Txn(var transaction, _) when outcome instanceof Outcome.TxnApplied applied ->
-          new ShardResponse.Ran(TxnReplies.reply(transaction, applied, keySpace));
-      case KvRequest.OrderedTxn(var transaction, _)
-          when outcome instanceof Outcome.OrderedTxnApplied applied ->
-          new ShardResponse.RanOrdered(TxnReplies.reply(transaction, applied, keySpace));
-      case KvRequest.DeleteRange(var deletion, _)
-          when outcome instanceof Outcome.RangeDeleted deleted ->
-          new ShardResponse.RangeDeleted(
-              done(deletion, deleted, keys == null ? List.of() : keys.changes()));
+      case KvRequest.Txn txn when outcome instanceof Outcome.TxnApplied applied ->
+          call.replyOf(txn, TxnReplies.reply(txn.transaction(), applied, keySpace));
+      case KvRequest.OrderedTxn txn when outcome instanceof Outcome.OrderedTxnApplied applied ->
+          call.replyOf(txn, TxnReplies.reply(txn.transaction(), applied, keySpace));
+      case KvRequest.DeleteRange delete when outcome instanceof Outcome.RangeDeleted deleted ->
+          call.replyOf(
+              delete, done(delete.deletion(), deleted, keys == null ? List.of() : keys.changes()));
       default -> call.failed(new WriteReply.Applied(outcome));
     };
-  }
-
-  /** Returns whether the results of the rehearsed write do not fit into an answer. */
-  static boolean readsTooMuch(KvRequest.Write call, DryRun rehearsal) {
-    ShardResponse reply = reply(call, rehearsal.outcome(), rehearsal);
-    return reply instanceof ShardResponse.Ran(TxnReply.Unread _)
-        || reply instanceof ShardResponse.RanOrdered(OrderedTxnReply.Unread _);
   }
 
   private static RangeDeletionReply done(

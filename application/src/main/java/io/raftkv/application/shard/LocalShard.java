@@ -41,11 +41,17 @@ record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHa
   }
 
   @Override
-  public CompletableFuture<ShardResponse> read(RequestContext sender, KvRequest.Read call) {
-    CompletableFuture<ShardResponse> reply = call.at(group.store().forSender(sender));
-    return id == 0
-        ? reply
-        : reply.thenApply(now -> hasLeft(now.refusal()) ? call.refused(Refusal.MOVED) : dated(now));
+  public <R> CompletableFuture<ReadResult<R>> read(RequestContext sender, KvRequest.Read<R> call) {
+    return group.store().forSender(sender).execute(call).thenApply(reply -> result(call, reply));
+  }
+
+  private <R> ReadResult<R> result(KvRequest.Read<R> call, R reply) {
+    if (id == 0) {
+      return new ReadResult<>(reply, 0);
+    }
+    return hasLeft(call.refusal(reply))
+        ? new ReadResult<>(call.refused(Refusal.MOVED), 0)
+        : new ReadResult<>(reply, group.stateMachine().directory().revision());
   }
 
   /** Returns whether the refusal says that this replica has stopped serving, while others may. */
@@ -53,19 +59,9 @@ record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHa
     return why == Refusal.REMOVED || why == Refusal.SHUTTING_DOWN || why == Refusal.RECOVERING;
   }
 
-  /** Adds the revision of the directory that the group knows, now that it has read. */
-  private ShardResponse dated(ShardResponse reply) {
-    long directory = group.stateMachine().directory().revision();
-    return switch (reply) {
-      case ShardResponse.Found(var found, long _) -> new ShardResponse.Found(found, directory);
-      case ShardResponse.Listed(var listed, long _) -> new ShardResponse.Listed(listed, directory);
-      default -> reply;
-    };
-  }
-
   @Override
-  public CompletableFuture<ShardResponse> write(
-      RequestContext sender, KvRequest.Write call, long nextAttempt) {
+  public <R> CompletableFuture<R> write(
+      RequestContext sender, KvRequest.Write<R> call, long nextAttempt) {
     if (id == 0) {
       return propose(sender, call, nextAttempt);
     }
@@ -75,8 +71,8 @@ record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHa
         .thenApply(reply -> groups.distant().shown().noteLocal(id, reply))
         .thenApply(
             reply ->
-                hasLeft(reply.refusal())
-                        || (wasBehind && reply.failure() instanceof WriteReply.Denied)
+                hasLeft(call.refusal(reply))
+                        || (wasBehind && call.failure(reply) instanceof WriteReply.Denied)
                     ? call.refused(Refusal.MOVED)
                     : reply);
   }
@@ -88,14 +84,14 @@ record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHa
    * replica decides. It may lag a little, because {@link RangeTransferWorker} lets no keys return
    * at once.
    */
-  private CompletableFuture<ShardResponse> propose(
-      RequestContext sender, KvRequest.Write call, long nextAttempt) {
+  private <R> CompletableFuture<R> propose(
+      RequestContext sender, KvRequest.Write<R> call, long nextAttempt) {
     if (call.id() == null || nextAttempt == 0) {
-      return call.at(group.store().forSender(sender));
+      return group.store().forSender(sender).execute(call);
     }
     KeyValueStore store = group.store().forSender(sender, nextAttempt);
     if (group.stateMachine().territory().requiresFences()) {
-      return call.at(store);
+      return store.execute(call);
     }
     if (!group.store().isOpen()) {
       return CompletableFuture.completedFuture(call.refused(Refusal.RECOVERING));
@@ -108,7 +104,7 @@ record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHa
               boolean isMissed = group.stateMachine().territory().attempt() >= nextAttempt;
               Refusal why = isMissed ? Refusal.MOVED : reached.refusal();
               return why == null
-                  ? call.at(store)
+                  ? store.execute(call)
                   : CompletableFuture.completedFuture(call.refused(why));
             });
   }
@@ -132,7 +128,7 @@ record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHa
   }
 
   @Override
-  public CompletableFuture<ShardResponse> claim(ShardRequest.PrepareAndRead question) {
+  public CompletableFuture<Vote> claim(ShardRequest.PrepareAndRead question) {
     TwoPhaseCommand.Prepare take = question.take();
     return new LeaseCopies(groups)
         .lend(this, question.leases().stream(), () -> submit(take), failed -> failed)
@@ -144,10 +140,10 @@ record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHa
                             reached ->
                                 reached.refusal() == null
                                     ? claimed(take.keys())
-                                    : new ShardResponse.Written(
+                                    : new Vote.No(
                                         new WriteReply.Unknown(
                                             "the claimed keys could not be read")))
-                    : CompletableFuture.completedFuture(new ShardResponse.Written(reply)));
+                    : CompletableFuture.completedFuture(new Vote.No(reply)));
   }
 
   /** Waits until this replica knows all that was acknowledged, unless it knows enough already. */
@@ -158,7 +154,7 @@ record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHa
   }
 
   /** Reads the newest versions of claimed keys. They cannot change meanwhile. */
-  private ShardResponse claimed(KeyRanges keys) {
+  private Vote claimed(KeyRanges keys) {
     List<KeyEntry> entries = new ArrayList<>();
     long[] bytes = new long[1];
     BooleanSupplier fits =
@@ -178,12 +174,13 @@ record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHa
               });
     }
     return fits.getAsBoolean()
-        ? new ShardResponse.Prepared(
-            entries,
-            group.stateMachine().directory().revision(),
-            group.store().roomBytes(),
-            group.stateMachine().territory().attempt())
-        : new ShardResponse.Written(new WriteReply.Applied(new Outcome.TooManyKeys()));
+        ? new Vote.Yes(
+            new ShardResponse.Prepared(
+                entries,
+                group.stateMachine().directory().revision(),
+                group.store().roomBytes(),
+                group.stateMachine().territory().attempt()))
+        : new Vote.No(new WriteReply.Applied(new Outcome.TooManyKeys()));
   }
 
   @Override

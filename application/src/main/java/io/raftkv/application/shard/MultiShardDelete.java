@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MultiShardDelete {
   private final WriteRouter delivery;
+  private final KvRequest.DeleteRange whole;
   private final RangeDeletion deletion;
   private final @Nullable RequestId id;
   private final List<KeyEntry> previous = new ArrayList<>();
@@ -48,10 +49,11 @@ final class MultiShardDelete {
   private long deleted;
   private long revision;
 
-  MultiShardDelete(WriteRouter delivery, RangeDeletion deletion, @Nullable RequestId id) {
+  MultiShardDelete(WriteRouter delivery, KvRequest.DeleteRange whole) {
     this.delivery = delivery;
-    this.deletion = deletion;
-    this.id = id;
+    this.whole = whole;
+    this.deletion = whole.deletion();
+    this.id = whole.id();
     this.left = deletion.ranges();
   }
 
@@ -59,13 +61,13 @@ final class MultiShardDelete {
   CompletableFuture<RangeDeletionReply> run() {
     long before = deleted;
     return new RetryBudget(delivery.groups())
-        .untilFound(this::deleteNextPart)
+        .untilFound(whole, this::deleteNextPart)
         .thenCompose(
             reply -> {
-              WriteReply why = reply.failure();
+              WriteReply why = whole.failure(reply);
               if (why == null
                   ? !left.isEmpty()
-                  : reply.refusal() == Refusal.MOVED && deleted > before) {
+                  : whole.refusal(reply) == Refusal.MOVED && deleted > before) {
                 return run();
               }
               return why == null
@@ -83,14 +85,14 @@ final class MultiShardDelete {
         : new DeletionRecord(delivery, deletion.ranges(), id, done).spread();
   }
 
-  private CompletableFuture<ShardResponse> deleteNextPart() {
+  private CompletableFuture<RangeDeletionReply> deleteNextPart() {
     ShardMap map = delivery.groups().map();
     List<ShardSpan> parts = partsLeft(map);
     if (id != null && parts.size() > 1 && !isKnownAsUnfinished) {
       return prepare(id)
           .thenCompose(
               known -> {
-                ShardResponse reply = KvRequests.recalled(call(left, id), known);
+                RangeDeletionReply reply = KvRequests.recalled(call(left, id), known);
                 isKnownAsUnfinished = reply == null;
                 return reply == null
                     ? deleteNextPart()
@@ -134,8 +136,8 @@ final class MultiShardDelete {
   }
 
   /** Notes what was deleted, and returns the reply. */
-  private ShardResponse noted(ShardResponse reply, List<ShardSpan> rest) {
-    switch (((ShardResponse.RangeDeleted) reply).reply()) {
+  private RangeDeletionReply noted(RangeDeletionReply reply, List<ShardSpan> rest) {
+    switch (reply) {
       case RangeDeletionReply.Stopped(long keys, _) -> {
         add(keys, List.of());
         isKnownAsUnfinished = false; // another attempt may have completed the deletion

@@ -6,7 +6,6 @@ import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.visit.RequestContext;
-import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
 import java.util.ArrayList;
@@ -92,9 +91,7 @@ final class MultiShardScan {
             Math.max(0, query.valueBytes() - bytes),
             query.consistency(),
             query.counts());
-    return new ReadRouter(groups, sender)
-        .read(part.shard(), new KvRequest.Scan(here))
-        .thenApply(reply -> ((ShardResponse.Listed) reply).reply());
+    return new ReadRouter(groups, sender).read(part.shard(), new KvRequest.Scan(here));
   }
 
   /** Returns the revision of the shard in which the next page begins. */

@@ -6,7 +6,6 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.application.visit.RequestContext;
-import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.shard.Shard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,43 +20,36 @@ record ReadRouter(LocalReplicas groups, RequestContext sender) {
    *
    * @param shard null for the first group
    */
-  CompletableFuture<ShardResponse> read(@Nullable Shard shard, KvRequest.Read call) {
+  <R> CompletableFuture<R> read(@Nullable Shard shard, KvRequest.Read<R> call) {
     if (shard == null) {
-      return LocalShard.first(groups).read(sender, call);
+      return groups.first().store().forSender(sender).execute(call);
     }
     // While keys move, a replica of the old group may not know yet that the new one has them.
-    CompletableFuture<ShardResponse> reply =
-        read(
-            ShardLocator.candidates(shard, groups),
-            shard.isMoving() ? RevisionWatermarks.linearizable(call) : call);
+    CompletableFuture<ShardHandle.ReadResult<R>> read =
+        read(ShardLocator.candidates(shard, groups), shard.isMoving() ? call.linearizable() : call);
     return call.consistency() == ReadConsistency.STALE
-        ? reply
-        : reply.thenCompose(
-            now ->
-                knowing(groups, directoryOf(now))
+        ? read.thenApply(ShardHandle.ReadResult::reply)
+        : read.thenCompose(
+            result ->
+                knowing(groups, result.authRevision())
                     .thenApply(
                         reached ->
-                            reached.refusal() == null ? now : call.refused(reached.refusal())));
+                            reached.refusal() == null
+                                ? result.reply()
+                                : call.refused(reached.refusal())));
   }
 
-  private CompletableFuture<ShardResponse> read(List<ShardHandle> places, KvRequest.Read call) {
-    CompletableFuture<ShardResponse> reply =
-        groups.distant().shown().read(places.getFirst(), sender, call);
-    return places.size() == 1
-        ? reply
-        : reply.thenCompose(
-            now ->
-                now.refusal() == Refusal.MOVED
-                    ? read(places.subList(1, places.size()), call)
-                    : reply);
-  }
-
-  private static long directoryOf(ShardResponse reply) {
-    return switch (reply) {
-      case ShardResponse.Found(var _, long directory) -> directory;
-      case ShardResponse.Listed(var _, long directory) -> directory;
-      default -> 0;
-    };
+  private <R> CompletableFuture<ShardHandle.ReadResult<R>> read(
+      List<ShardHandle> candidates, KvRequest.Read<R> call) {
+    CompletableFuture<ShardHandle.ReadResult<R>> read =
+        groups.distant().shown().read(candidates.getFirst(), sender, call);
+    return candidates.size() == 1
+        ? read
+        : read.thenCompose(
+            result ->
+                call.refusal(result.reply()) == Refusal.MOVED
+                    ? read(candidates.subList(1, candidates.size()), call)
+                    : read);
   }
 
   /** Waits until this node knows the directory of that revision. */

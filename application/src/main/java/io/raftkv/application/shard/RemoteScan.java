@@ -4,7 +4,6 @@ import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.KeyEntry;
 import java.util.ArrayList;
@@ -22,24 +21,27 @@ final class RemoteScan {
 
   private final KvRequest.Scan call;
   private final PageQuery query;
-  private final Function<KvRequest.Read, CompletableFuture<ShardResponse>> ask;
+  private final Function<KvRequest.Scan, CompletableFuture<ShardHandle.ReadResult<PageReply>>> ask;
   private final List<KeyEntry> entries = new ArrayList<>();
   private long valueBytes;
   private long keyBytes;
   private long total;
   private long currentRevision; // at the first piece: a watch from a later one would miss changes
 
-  RemoteScan(KvRequest.Scan call, Function<KvRequest.Read, CompletableFuture<ShardResponse>> ask) {
+  RemoteScan(
+      KvRequest.Scan call,
+      Function<KvRequest.Scan, CompletableFuture<ShardHandle.ReadResult<PageReply>>> ask) {
     this.call = call;
     this.query = call.query();
     this.ask = ask;
   }
 
-  CompletableFuture<ShardResponse> run() {
+  CompletableFuture<ShardHandle.ReadResult<PageReply>> run() {
     return fetch(query.ranges(), query.revision());
   }
 
-  private CompletableFuture<ShardResponse> fetch(List<KeyRange> ranges, long revision) {
+  private CompletableFuture<ShardHandle.ReadResult<PageReply>> fetch(
+      List<KeyRange> ranges, long revision) {
     int keys = query.limit() - entries.size();
     long room = query.valueBytes() - valueBytes;
     PageQuery piece =
@@ -53,14 +55,16 @@ final class RemoteScan {
             query.counts() && entries.isEmpty());
     return ask.apply(new KvRequest.Scan(piece))
         .thenCompose(
-            reply ->
-                reply instanceof ShardResponse.Listed(PageReply.Page page, long directory)
+            result ->
+                result.reply() instanceof PageReply.Page page
                     ? add(
-                        page, directory, room <= PIECE_BYTES && page.entries().size() < PIECE_KEYS)
-                    : CompletableFuture.completedFuture(reply));
+                        page,
+                        result.authRevision(),
+                        room <= PIECE_BYTES && page.entries().size() < PIECE_KEYS)
+                    : CompletableFuture.completedFuture(result));
   }
 
-  private CompletableFuture<ShardResponse> add(
+  private CompletableFuture<ShardHandle.ReadResult<PageReply>> add(
       PageReply.Page piece, long directory, boolean hasNoRoom) {
     total += piece.total();
     currentRevision = entries.isEmpty() ? piece.currentRevision() : currentRevision;
@@ -80,8 +84,8 @@ final class RemoteScan {
     // A caller who sets no limit would take a part for the whole.
     return CompletableFuture.completedFuture(
         goesOn && query.limit() == Integer.MAX_VALUE
-            ? call.refused(Refusal.TOO_LARGE)
-            : new ShardResponse.Listed(
+            ? new ShardHandle.ReadResult<>(call.refused(Refusal.TOO_LARGE), 0)
+            : new ShardHandle.ReadResult<>(
                 new PageReply.Page(
                     entries, piece.hasMore(), piece.storeRevision(), total, currentRevision),
                 directory));

@@ -24,16 +24,27 @@ record RemoteShard(ShardClient groups, Shard shard) implements ShardHandle {
   }
 
   @Override
-  public CompletableFuture<ShardResponse> read(RequestContext sender, KvRequest.Read call) {
+  public <R> CompletableFuture<ReadResult<R>> read(RequestContext sender, KvRequest.Read<R> call) {
     return call instanceof KvRequest.Scan scan
-        ? new RemoteScan(scan, piece -> ask(sender, piece)).run()
+        ? new RemoteScan(scan, piece -> ask(sender, piece))
+            .run()
+            .thenApply(
+                page -> new ReadResult<>(call.replyOf(scan, page.reply()), page.authRevision()))
         : ask(sender, call);
   }
 
-  private CompletableFuture<ShardResponse> ask(RequestContext sender, KvRequest.Read call) {
+  private <R> CompletableFuture<ReadResult<R>> ask(RequestContext sender, KvRequest.Read<R> call) {
     return groups
         .ask(shard, new ShardRequest.Execute(sender, call), true)
-        .thenApply(reply -> isAnswer(reply) ? reply : call.refused(whyNot(reply)));
+        .thenApply(
+            response ->
+                switch (response) {
+                  case ShardResponse.Found(_, long authRevision) ->
+                      new ReadResult<>(response.replyTo(call), authRevision);
+                  case ShardResponse.Listed(_, long authRevision) ->
+                      new ReadResult<>(response.replyTo(call), authRevision);
+                  default -> new ReadResult<>(call.refused(whyNot(response)), 0);
+                });
   }
 
   private static boolean isAnswer(ShardResponse reply) {
@@ -53,11 +64,15 @@ record RemoteShard(ShardClient groups, Shard shard) implements ShardHandle {
   }
 
   @Override
-  public CompletableFuture<ShardResponse> write(
-      RequestContext sender, KvRequest.Write call, long nextAttempt) {
+  public <R> CompletableFuture<R> write(
+      RequestContext sender, KvRequest.Write<R> call, long nextAttempt) {
     return groups
         .ask(shard, new ShardRequest.Execute(sender, call, nextAttempt), call.id() != null)
-        .thenApply(reply -> isAnswer(reply) ? reply : call.failed(fate(reply)));
+        .thenApply(
+            response -> {
+              R reply = isAnswer(response) ? response.replyTo(call) : call.failed(fate(response));
+              return groups.shown().noteRemote(shard.id(), call, reply);
+            });
   }
 
   @Override
@@ -89,10 +104,16 @@ record RemoteShard(ShardClient groups, Shard shard) implements ShardHandle {
   }
 
   @Override
-  public CompletableFuture<ShardResponse> claim(ShardRequest.PrepareAndRead question) {
+  public CompletableFuture<Vote> claim(ShardRequest.PrepareAndRead question) {
     return groups
         .ask(shard, question, false)
-        .thenApply(reply -> isAnswer(reply) ? reply : new ShardResponse.Written(fate(reply)));
+        .thenApply(
+            reply ->
+                switch (reply) {
+                  case ShardResponse.Prepared keys -> new Vote.Yes(keys);
+                  case ShardResponse.Written(WriteReply why) -> new Vote.No(why);
+                  default -> new Vote.No(fate(reply));
+                });
   }
 
   @Override

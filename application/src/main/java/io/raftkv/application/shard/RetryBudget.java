@@ -1,7 +1,7 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.visit.ShardResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -30,8 +30,9 @@ final class RetryBudget {
   }
 
   /** Makes attempts until one finds its keys, and returns the reply to the last one. */
-  CompletableFuture<ShardResponse> untilFound(Supplier<CompletableFuture<ShardResponse>> attempt) {
-    return repeat(attempt, reply -> reply.refusal() == Refusal.MOVED);
+  <R> CompletableFuture<R> untilFound(
+      KvRequest<R> request, Supplier<CompletableFuture<R>> attempt) {
+    return repeat(attempt, reply -> request.refusal(reply) == Refusal.MOVED);
   }
 
   /** Makes attempts as long as they are in vain, and returns the reply to the last one. */

@@ -72,8 +72,8 @@ final class RevisionWatermarks {
   }
 
   /** Reads at the place. The reply shows no less than any earlier one of this node. */
-  CompletableFuture<ShardResponse> read(
-      ShardHandle place, RequestContext sender, KvRequest.Read call) {
+  <R> CompletableFuture<ShardHandle.ReadResult<R>> read(
+      ShardHandle place, RequestContext sender, KvRequest.Read<R> call) {
     if (place.id() == 0) {
       return place.read(sender, call); // always this node's own replica, whose barrier sees to it
     }
@@ -83,29 +83,32 @@ final class RevisionWatermarks {
     boolean isCovered =
         shown.covered.get() >= undated || (undated == 0 && place instanceof LocalShard);
     if (call.consistency() == ReadConsistency.LINEARIZABLE || !isCovered) {
-      return place.read(sender, linearizable(call)).thenApply(reply -> pass(shown, reply, undated));
+      return place
+          .read(sender, call.linearizable())
+          .thenApply(result -> pass(shown, result, undated));
     }
     long least = shown.revision.get();
     return place
         .read(sender, call)
         .thenCompose(
-            reply -> {
-              long revision = revisionOf(reply);
+            result -> {
+              long revision = revisionIn(result.reply());
               return revision == NONE || revision >= least
-                  ? CompletableFuture.completedFuture(pass(shown, reply, undated))
-                  : read(place, sender, linearizable(call));
+                  ? CompletableFuture.completedFuture(pass(shown, result, undated))
+                  : read(place, sender, call.linearizable());
             });
   }
 
-  private static ShardResponse pass(Watermark shown, ShardResponse reply, long undated) {
-    long revision = revisionOf(reply);
+  private static <R> ShardHandle.ReadResult<R> pass(
+      Watermark shown, ShardHandle.ReadResult<R> result, long undated) {
+    long revision = revisionIn(result.reply());
     if (revision != NONE) {
       shown.raise(revision);
       if (undated > shown.covered.get()) {
         shown.covered.accumulateAndGet(undated, Math::max);
       }
     }
-    return reply;
+    return result;
   }
 
   /** Notes that a client learns of this revision of the shard. */
@@ -128,20 +131,26 @@ final class RevisionWatermarks {
   }
 
   /** Notes the reply of this node's replica to a write, and returns the reply. */
-  ShardResponse noteLocal(long shard, ShardResponse reply) {
-    raise(shard, revisionOf(reply));
+  <R> R noteLocal(long shard, R reply) {
+    raise(shard, revisionIn(reply));
     return reply;
   }
 
-  /** Notes another node's reply if a client may learn the shard's state from it. */
+  /** Notes another node's reply to a write, and returns the reply. */
+  <R> R noteRemote(long shard, KvRequest.Write<R> write, R reply) {
+    raise(shard, revisionIn(reply));
+    if (write.failure(reply) instanceof WriteReply.Applied(Outcome outcome) && isUndated(outcome)) {
+      of(shard).undated.incrementAndGet();
+    }
+    return reply;
+  }
+
+  /**
+   * Notes another node's response if a client may learn the shard's state from it. Replies to a
+   * {@link KvRequest} are noted by the methods above.
+   */
   ShardResponse note(long shard, ShardRequest.Body question, ShardResponse reply) {
     switch (question) {
-      case ShardRequest.Execute request when request.call() instanceof KvRequest.Write -> {
-        raise(shard, revisionOf(reply));
-        if (reply.failure() instanceof WriteReply.Applied(Outcome outcome) && isUndated(outcome)) {
-          of(shard).undated.incrementAndGet();
-        }
-      }
       case ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand.Commit _)),
           ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand.Resolve _)) -> {
         if (reply.failure() instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {
@@ -171,30 +180,17 @@ final class RevisionWatermarks {
     };
   }
 
-  /** Returns the same read as a linearizable one. */
-  static KvRequest.Read linearizable(KvRequest.Read call) {
-    if (call.consistency() == ReadConsistency.LINEARIZABLE) {
-      return call;
-    }
-    return switch (call) {
-      case KvRequest.Get get ->
-          new KvRequest.Get(get.key(), get.revision(), ReadConsistency.LINEARIZABLE);
-      case KvRequest.Scan scan ->
-          new KvRequest.Scan(scan.query().withConsistency(ReadConsistency.LINEARIZABLE));
-    };
-  }
-
-  private static long revisionOf(ShardResponse reply) {
+  /** Returns the revision that the reply to a {@link KvRequest} shows, if any. */
+  private static <R> long revisionIn(R reply) {
     return switch (reply) {
-      case ShardResponse.Found(ReadReply.Found found, _) -> found.storeRevision();
-      case ShardResponse.Found(ReadReply.NotFound absent, _) -> absent.storeRevision();
-      case ShardResponse.Listed(PageReply.Page page, _) -> page.currentRevision();
-      case ShardResponse.Found(ReadFailure.NotYet(long reached), _) -> reached;
-      case ShardResponse.Listed(ReadFailure.NotYet(long reached), _) -> reached;
-      case ShardResponse.Ran(TxnReply.Done done) -> done.revision();
-      case ShardResponse.RanOrdered(OrderedTxnReply.Done done) -> done.revision();
-      case ShardResponse.RangeDeleted(RangeDeletionReply.Done done) -> done.revision();
-      case ShardResponse.Written(WriteReply.Applied(Outcome outcome)) -> revisionOf(outcome);
+      case ReadReply.Found found -> found.storeRevision();
+      case ReadReply.NotFound absent -> absent.storeRevision();
+      case PageReply.Page page -> page.currentRevision();
+      case ReadFailure.NotYet(long reached) -> reached;
+      case TxnReply.Done done -> done.revision();
+      case OrderedTxnReply.Done done -> done.revision();
+      case RangeDeletionReply.Done done -> done.revision();
+      case WriteReply.Applied(Outcome outcome) -> revisionOf(outcome);
       default -> NONE;
     };
   }

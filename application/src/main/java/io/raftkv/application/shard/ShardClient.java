@@ -215,7 +215,7 @@ public final class ShardClient {
 
     private boolean writes() {
       return question instanceof ShardRequest.Propose
-          || question instanceof ShardRequest.Execute(_, KvRequest.Write _, _);
+          || question instanceof ShardRequest.Execute(_, KvRequest.Write<?> _, _);
     }
   }
 }

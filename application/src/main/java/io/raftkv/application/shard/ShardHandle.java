@@ -17,19 +17,35 @@ sealed interface ShardHandle permits LocalShard, RemoteShard {
   /** Returns the id of the shard; 0 for the first group. */
   long id();
 
-  /** Reads keys. The reply tells which state of the users and their rights the group knew. */
-  CompletableFuture<ShardResponse> read(RequestContext sender, KvRequest.Read call);
+  /**
+   * A group's reply to a read.
+   *
+   * @param authRevision the revision of the auth state that the group knew when it read; 0 for the
+   *     first group
+   */
+  record ReadResult<R>(R reply, long authRevision) {}
+
+  /** A group's vote in the first phase of a two-phase commit. */
+  sealed interface Vote {
+    /** The group holds the keys for the transaction, and sends them. */
+    record Yes(ShardResponse.Prepared keys) implements Vote {}
+
+    /** The group has not prepared the transaction, or has not confirmed that it has. */
+    record No(WriteReply why) implements Vote {}
+  }
+
+  /** Reads keys. */
+  <R> CompletableFuture<ReadResult<R>> read(RequestContext sender, KvRequest.Read<R> call);
 
   /**
    * Writes keys, once the group has copies of the leases that the write names.
    *
    * @param nextAttempt as in {@link ShardRequest.Execute}
    */
-  CompletableFuture<ShardResponse> write(
-      RequestContext sender, KvRequest.Write call, long nextAttempt);
+  <R> CompletableFuture<R> write(RequestContext sender, KvRequest.Write<R> call, long nextAttempt);
 
   /** Makes a write that has no id, so that earlier moves do not matter. */
-  default CompletableFuture<ShardResponse> write(RequestContext sender, KvRequest.Write call) {
+  default <R> CompletableFuture<R> write(RequestContext sender, KvRequest.Write<R> call) {
     return write(sender, call, 0);
   }
 
@@ -47,8 +63,8 @@ sealed interface ShardHandle permits LocalShard, RemoteShard {
    */
   CompletableFuture<Boolean> amendDirectory(long revision);
 
-  /** Claims keys. The reply is {@code Prepared}, or has the reason why it is not. */
-  CompletableFuture<ShardResponse> claim(ShardRequest.PrepareAndRead question);
+  /** Prepares a transaction over several shards. */
+  CompletableFuture<Vote> claim(ShardRequest.PrepareAndRead question);
 
   /** Returns the outcome of a request that the group has applied before. */
   CompletableFuture<ShardResponse.StoredOutcome> recall(ShardRequest.LookupOutcome question);

@@ -47,18 +47,11 @@ public final class ShardServer {
     }
     LocalShard place = new LocalShard(groups, visit.shard(), group);
     return switch (visit.question()) {
-      case ShardRequest.Execute(
-              RequestContext sender,
-              KvRequest.OrderedTxn(var txn, var id),
-              long nextAttempt) ->
-          place.write(
-              sender, new KvRequest.OrderedTxn(txn.readingAtMost(READ_BYTES_MAX), id), nextAttempt);
-      case ShardRequest.Execute(RequestContext sender, KvRequest.Write call, long nextAttempt) ->
-          place.write(sender, call, nextAttempt);
-      case ShardRequest.Execute(RequestContext sender, KvRequest.Read call, _) ->
-          place.read(sender, call);
+      case ShardRequest.Execute(RequestContext sender, KvRequest<?> request, long nextAttempt) ->
+          execute(place, sender, limited(request), nextAttempt);
       case ShardRequest.LookupOutcome question -> place.recall(question).thenApply(reply -> reply);
-      case ShardRequest.PrepareAndRead question -> place.claim(question);
+      case ShardRequest.PrepareAndRead question ->
+          place.claim(question).thenApply(ShardServer::response);
       case ShardRequest.CheckOwnership(var keys) -> place.holds(keys).thenApply(reply -> reply);
       case ShardRequest.ListLeaseKeys(long lease, var within, int keysAtMost) ->
           place.leased(lease, within, keysAtMost).thenApply(ShardServer::bounded);
@@ -71,6 +64,33 @@ public final class ShardServer {
       case StatsRequest question -> groups.distant().survey().answer(place, question);
       case ImageRequest question -> images.answer(group, question);
       case FeedRequest question -> watches.answer(visit.shard(), question);
+    };
+  }
+
+  private static <R> CompletableFuture<ShardResponse> execute(
+      LocalShard shard, RequestContext sender, KvRequest<R> request, long nextAttempt) {
+    return switch (request) {
+      case KvRequest.Read<R> read ->
+          shard
+              .read(sender, read)
+              .thenApply(result -> ShardResponse.of(read, result.reply(), result.authRevision()));
+      case KvRequest.Write<R> write ->
+          shard
+              .write(sender, write, nextAttempt)
+              .thenApply(reply -> ShardResponse.of(write, reply));
+    };
+  }
+
+  private static KvRequest<?> limited(KvRequest<?> request) {
+    return request instanceof KvRequest.OrderedTxn(var txn, var id)
+        ? new KvRequest.OrderedTxn(txn.readingAtMost(READ_BYTES_MAX), id)
+        : request;
+  }
+
+  private static ShardResponse response(ShardHandle.Vote vote) {
+    return switch (vote) {
+      case ShardHandle.Vote.Yes yes -> yes.keys();
+      case ShardHandle.Vote.No no -> new ShardResponse.Written(no.why());
     };
   }
 

@@ -8,7 +8,6 @@ import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.edge.CallerShards;
 import io.raftkv.application.visit.RequestContext;
-import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.command.Outcome;
@@ -26,17 +25,17 @@ import java.util.function.Predicate;
  * user, or by a revision that no other group has reached.
  */
 record ShardedCompaction(LocalReplicas groups, Caller caller) {
-  CompletableFuture<ShardResponse> run(KvRequest.Write call) {
+  CompletableFuture<WriteReply> run(KvRequest.PlainWrite call) {
     ShardMap map = groups.map();
     if (map.live().isEmpty() && caller.rights().role() == Role.ADMIN) {
       return LocalShard.first(groups).write(RequestContext.of(caller), call);
     }
     Shard own = new CallerShards(caller, map).ownShard();
     if (own != null) {
-      return new RetryBudget(groups).untilFound(() -> write(own, call));
+      return new RetryBudget(groups).untilFound(call, () -> write(own, call));
     }
     if (caller.rights().role() != Role.ADMIN) { // its shard has just changed
-      return CompletableFuture.completedFuture(call.failed(new WriteReply.Denied(Denial.ROLE)));
+      return CompletableFuture.completedFuture(call.denied(Denial.ROLE));
     }
     List<Shard> filled =
         map.live().stream().filter(shard -> shard.stage() != Shard.Stage.FILLING).toList();
@@ -56,14 +55,14 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
                     : CompletableFuture.completedFuture(reply));
   }
 
-  private CompletableFuture<ShardResponse> write(Shard shard, KvRequest.Write call) {
+  private CompletableFuture<WriteReply> write(Shard shard, KvRequest.PlainWrite call) {
     return ShardLocator.ownGroup(shard, groups).write(RequestContext.of(caller), call);
   }
 
   /** Sends the call to the first group and to the shards, and chooses one of the replies. */
-  private CompletableFuture<ShardResponse> writeAll(
-      List<Shard> shards, KvRequest.Write call, BinaryOperator<ShardResponse> choice) {
-    CompletableFuture<ShardResponse> reply =
+  private CompletableFuture<WriteReply> writeAll(
+      List<Shard> shards, KvRequest.PlainWrite call, BinaryOperator<WriteReply> choice) {
+    CompletableFuture<WriteReply> reply =
         LocalShard.first(groups).write(RequestContext.of(caller), call);
     for (Shard shard : shards) {
       reply = reply.thenCombine(write(shard, call), choice);
@@ -72,8 +71,8 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
   }
 
   /** Compacts the shard that has reached the revision, if all others say that they have not. */
-  private CompletableFuture<ShardResponse> compactSole(
-      List<Shard> shards, KvRequest.Compact call, ShardResponse otherwise) {
+  private CompletableFuture<WriteReply> compactSole(
+      List<Shard> shards, KvRequest.Compact call, WriteReply otherwise) {
     KvRequest.Scan nothing =
         new KvRequest.Scan(new PageQuery(List.of(), 0, false, 1, 0, ReadConsistency.LINEARIZABLE));
     CompletableFuture<List<Shard>> possible =
@@ -82,8 +81,8 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
       possible =
           possible.thenCombine(
               ShardLocator.ownGroup(shard, groups).read(RequestContext.of(caller), nothing),
-              (left, reply) -> {
-                if (reply instanceof ShardResponse.Listed(PageReply.Page page, _)
+              (left, result) -> {
+                if (result.reply() instanceof PageReply.Page page
                     && page.currentRevision() < call.revision()) {
                   left.remove(shard);
                 }
@@ -97,12 +96,12 @@ record ShardedCompaction(LocalReplicas groups, Caller caller) {
                 : CompletableFuture.completedFuture(otherwise));
   }
 
-  private static boolean isCompacted(ShardResponse reply) {
-    return reply instanceof ShardResponse.Written(WriteReply.Applied(Outcome.Compacted _));
+  private static boolean isCompacted(WriteReply reply) {
+    return reply instanceof WriteReply.Applied(Outcome.Compacted _);
   }
 
   /** Returns whether the revision is ahead of the group. */
-  private static boolean isAhead(ShardResponse reply) {
-    return reply instanceof ShardResponse.Written(WriteReply.Applied(Outcome.RevisionNotReached _));
+  private static boolean isAhead(WriteReply reply) {
+    return reply instanceof WriteReply.Applied(Outcome.RevisionNotReached _);
   }
 }

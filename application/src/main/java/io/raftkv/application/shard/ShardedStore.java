@@ -5,30 +5,12 @@ import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.Leases;
-import io.raftkv.application.api.OrderedTransaction;
-import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
-import io.raftkv.application.api.RangeDeletion;
-import io.raftkv.application.api.RangeDeletionReply;
-import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
-import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.Transaction;
-import io.raftkv.application.api.TxnReply;
-import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.visit.RequestContext;
-import io.raftkv.application.visit.ShardResponse;
-import io.raftkv.domain.command.Command;
-import io.raftkv.domain.command.Precondition;
-import io.raftkv.domain.command.RequestId;
-import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
-import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The store over several groups, for one caller. A request about keys of one shard is done as in a
@@ -48,89 +30,36 @@ final class ShardedStore implements KeyValueStore {
     this.delivery = new WriteRouter(groups, sender, counts);
   }
 
-  private static CompletableFuture<WriteReply> written(CompletableFuture<ShardResponse> reply) {
-    return reply.thenApply(now -> ((ShardResponse.Written) now).reply());
+  @Override
+  public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+    return switch (request) {
+      case KvRequest.Get get -> request.futureOf(get, readKey(get));
+      case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan));
+      case KvRequest.DeleteRange delete when delete.deletion().atOnceKeys() == 0 ->
+          request.futureOf(delete, new MultiShardDelete(delivery, delete).run());
+      case KvRequest.Compact compact ->
+          request.futureOf(compact, new ShardedCompaction(groups, caller).run(compact));
+      case KvRequest.BumpRevision bump ->
+          request.futureOf(bump, new ShardedCompaction(groups, caller).run(bump));
+      case KvRequest.Write<R> write -> delivery.run(write);
+    };
   }
 
-  @Override
-  public CompletableFuture<WriteReply> put(Command.Put put, @Nullable RequestId id) {
-    return written(delivery.run(new KvRequest.Put(put, id)));
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> delete(
-      Key key, Precondition precondition, @Nullable RequestId id) {
-    return written(delivery.run(new KvRequest.Delete(key, precondition, id)));
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> setTimeToLive(
-      Key key, @Nullable Duration timeToLive, @Nullable RequestId id) {
-    return written(delivery.run(new KvRequest.SetTimeToLive(key, timeToLive, id)));
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> batch(List<Command.Change> changes, @Nullable RequestId id) {
-    return written(delivery.run(new KvRequest.Batch(changes, id)));
-  }
-
-  @Override
-  public CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id) {
-    return delivery
-        .run(new KvRequest.Txn(transaction, id))
-        .thenApply(reply -> ((ShardResponse.Ran) reply).reply());
-  }
-
-  @Override
-  public CompletableFuture<OrderedTxnReply> txn(
-      OrderedTransaction transaction, @Nullable RequestId id) {
-    return delivery
-        .run(new KvRequest.OrderedTxn(transaction, id))
-        .thenApply(reply -> ((ShardResponse.RanOrdered) reply).reply());
-  }
-
-  @Override
-  public CompletableFuture<RangeDeletionReply> deleteRange(
-      RangeDeletion deletion, @Nullable RequestId id) {
-    return deletion.atOnceKeys() == 0
-        ? new MultiShardDelete(delivery, deletion, id).run()
-        : delivery
-            .run(new KvRequest.DeleteRange(deletion, id))
-            .thenApply(reply -> ((ShardResponse.RangeDeleted) reply).reply());
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> compact(long revision) {
-    return written(new ShardedCompaction(groups, caller).run(new KvRequest.Compact(revision)));
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> leapAhead(long above) {
-    return written(new ShardedCompaction(groups, caller).run(new KvRequest.BumpRevision(above)));
-  }
-
-  @Override
-  public CompletableFuture<ReadReply> get(Key key, ReadConsistency consistency) {
-    return getAt(key, KvRequest.Get.NOW, consistency);
-  }
-
-  @Override
-  public CompletableFuture<ReadReply> getAt(Key key, long revision, ReadConsistency consistency) {
-    KvRequest.Get call = new KvRequest.Get(key, revision, consistency);
+  private CompletableFuture<ReadReply> readKey(KvRequest.Get get) {
     return new RetryBudget(groups)
-        .untilFound(() -> new ReadRouter(groups, sender).read(groups.map().shardOf(key), call))
-        .thenApply(reply -> ((ShardResponse.Found) reply).reply());
+        .untilFound(
+            get, () -> new ReadRouter(groups, sender).read(groups.map().shardOf(get.key()), get));
   }
 
   /** Reads the page, and begins anew if the shards change meanwhile. */
-  @Override
-  public CompletableFuture<PageReply> scan(PageQuery query) {
+  private CompletableFuture<PageReply> readPage(KvRequest.Scan scan) {
+    PageQuery query = scan.query();
     return new RetryBudget(groups)
-        .repeat(
+        .untilFound(
+            scan,
             () ->
                 new MultiShardScan(groups, sender, query)
-                    .run(ShardSpan.of(query.ranges(), groups.map())),
-            reply -> reply instanceof ReadFailure.Refused(Refusal why) && why == Refusal.MOVED);
+                    .run(ShardSpan.of(query.ranges(), groups.map())));
   }
 
   @Override

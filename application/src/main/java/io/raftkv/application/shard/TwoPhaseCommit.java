@@ -1,8 +1,10 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.KvRequest;
+import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.visit.RequestContext;
 import io.raftkv.application.visit.ShardRequest;
@@ -43,34 +45,41 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An attempt never waits for claimed keys. It gives up its own claims, so there is no deadlock.
  * If this node fails, {@link IntentResolver} ends the attempt.
+ *
+ * @param <R> the type of the reply
  */
-final class TwoPhaseCommit {
+final class TwoPhaseCommit<R> {
   private final UUID id = UUID.randomUUID();
   private final LocalReplicas groups;
   private final RequestContext sender;
   private final TransactionCounts counts;
   private final RetryBudget patience;
   private final WriteRoute route;
-  private final KvRequest.Write call;
+  private final KvRequest.Write<R> call;
   private final long home;
   private final Map<Long, KeyRanges> keys = new LinkedHashMap<>();
-  private final Map<Long, ShardResponse> claims = new ConcurrentHashMap<>();
+  private final Map<Long, ShardHandle.Vote> votes = new ConcurrentHashMap<>();
   private List<Long> leases;
 
-  TwoPhaseCommit(WriteRouter delivery, WriteRoute route, KvRequest.Write call) {
-    this.groups = delivery.groups();
-    this.sender = delivery.sender();
-    this.counts = delivery.counts();
+  TwoPhaseCommit(
+      LocalReplicas groups,
+      RequestContext sender,
+      TransactionCounts counts,
+      WriteRoute route,
+      KvRequest.Write<R> call) {
+    this.groups = groups;
+    this.sender = sender;
+    this.counts = counts;
     this.patience = new RetryBudget(groups);
     this.route = route;
     this.call = call;
     route.holders().forEach((group, ranges) -> keys.put(group, KeyRanges.of(ranges)));
     this.home = keys.keySet().iterator().next();
-    this.leases = call.leases().filter(lease -> lease != Command.NO_LEASE).distinct().toList();
+    this.leases = call.leases().distinct().toList();
   }
 
   /** Makes the attempt. The reply says {@link Refusal#MOVED} if another one may succeed. */
-  CompletableFuture<ShardResponse> run() {
+  CompletableFuture<R> run() {
     if (leases.isEmpty()) {
       return claimAll();
     }
@@ -96,7 +105,7 @@ final class TwoPhaseCommit {
     return Objects.requireNonNull(keys.get(group));
   }
 
-  private CompletableFuture<ShardResponse> claimAll() {
+  private CompletableFuture<R> claimAll() {
     return claim(Stream.of(home))
         .thenCompose(_ -> claim(obstacle() == null ? others() : Stream.of()))
         .thenCompose(
@@ -114,15 +123,14 @@ final class TwoPhaseCommit {
                         .claim(
                             new ShardRequest.PrepareAndRead(
                                 new TwoPhaseCommand.Prepare(id, home, keysOf(group)), leases))
-                        .thenAccept(reply -> claims.put(group, reply)))
+                        .thenAccept(vote -> votes.put(group, vote)))
             .toArray(CompletableFuture[]::new));
   }
 
   /** Returns why a group has not granted its claim; null if all have that were asked. */
   private @Nullable WriteReply obstacle() {
-    for (ShardResponse reply : claims.values()) {
-      WriteReply why = reply.failure();
-      if (why != null) {
+    for (ShardHandle.Vote vote : votes.values()) {
+      if (vote instanceof ShardHandle.Vote.No(WriteReply why)) {
         return isPassing(why) ? new WriteReply.Refused(Refusal.MOVED) : why;
       }
     }
@@ -140,14 +148,14 @@ final class TwoPhaseCommit {
   }
 
   private ShardResponse.Prepared claimed(long group) {
-    return (ShardResponse.Prepared) Objects.requireNonNull(claims.get(group));
+    return ((ShardHandle.Vote.Yes) Objects.requireNonNull(votes.get(group))).keys();
   }
 
   /**
    * Judges the sender again, by a directory that is as new as that of any group, and looks for an
    * earlier outcome. No other attempt of the same request can run while this one has the keys.
    */
-  private CompletableFuture<ShardResponse> judge() {
+  private CompletableFuture<R> judge() {
     if (call.id() != null
         && keys.keySet().stream()
             .anyMatch(group -> claimed(group).attempt() >= route.nextAttempt())) {
@@ -169,7 +177,7 @@ final class TwoPhaseCommit {
                     : abort(call.refused(reached.refusal())));
   }
 
-  private CompletableFuture<ShardResponse> decide(ShardResponse.StoredOutcome earlier) {
+  private CompletableFuture<R> decide(ShardResponse.StoredOutcome earlier) {
     Command command = KvRequests.command(call);
     AuthContext authority = sender.authority();
     boolean onlyReads = call instanceof KvRequest.OrderedTxn(var txn, _) && txn.onlyReads();
@@ -183,7 +191,7 @@ final class TwoPhaseCommit {
     if (denial != null) {
       return abort(call.failed(new WriteReply.Denied(denial)));
     }
-    ShardResponse known = KvRequests.recalled(call, earlier);
+    R known = KvRequests.recalled(call, earlier);
     if (known != null) {
       return abort(known);
     }
@@ -198,7 +206,7 @@ final class TwoPhaseCommit {
     if (home == 0 && others().anyMatch(group -> isTooLarge(rehearsal.edits(keysOf(group))))) {
       return abort(call.refused(Refusal.TOO_LARGE));
     }
-    if (KvRequests.readsTooMuch(call, rehearsal)) {
+    if (readsTooMuch(rehearsal)) {
       return abort(call.failed(new WriteReply.Applied(new Outcome.TooManyKeys())));
     }
     RequestId request = call.id();
@@ -210,6 +218,12 @@ final class TwoPhaseCommit {
                 DedupRules.clientOf(authority, request), request.sequence(), rehearsal.outcome()));
   }
 
+  /** Returns whether the results of the dry run do not fit into a reply. */
+  private boolean readsTooMuch(DryRun dryRun) {
+    R reply = KvRequests.reply(call, dryRun.outcome(), dryRun);
+    return reply instanceof TxnReply.Unread || reply instanceof OrderedTxnReply.Unread;
+  }
+
   /**
    * Returns whether a shard could not log these edits. The first group takes larger entries, and a
    * transaction that it has committed must not fail in a shard.
@@ -219,7 +233,7 @@ final class TwoPhaseCommit {
   }
 
   /** Commits even if there are no edits: that proves that all claims have held at one time. */
-  private CompletableFuture<ShardResponse> commit(
+  private CompletableFuture<R> commit(
       DryRun rehearsal, TwoPhaseCommand.@Nullable RecordedOutcome answer) {
     List<TxnIntent.ShardWrites> owed =
         others()
@@ -244,11 +258,11 @@ final class TwoPhaseCommit {
   }
 
   /** Frees the keys of an attempt that will never be committed. */
-  private CompletableFuture<ShardResponse> abort(ShardResponse reply) {
+  private CompletableFuture<R> abort(R reply) {
     counts.aborted.increment();
-    claims.forEach(
-        (group, claim) -> {
-          if (claim.refusal() == null) {
+    votes.forEach(
+        (group, vote) -> {
+          if (!(vote instanceof ShardHandle.Vote.No(WriteReply.Refused _))) {
             var _ =
                 ShardLocator.byId(group, groups).submit(new TwoPhaseCommand.Resolve(id, List.of()));
           }

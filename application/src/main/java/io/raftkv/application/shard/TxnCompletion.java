@@ -3,7 +3,6 @@ package io.raftkv.application.shard;
 import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadReply;
-import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.TxnIntent;
@@ -47,8 +46,7 @@ final class TxnCompletion {
   }
 
   /** Returns the reply. A group that has not settled by then lets nobody read its keys. */
-  CompletableFuture<ShardResponse> run(
-      TxnIntent committed, KvRequest.Write call, RetryBudget patience) {
+  <R> CompletableFuture<R> run(TxnIntent committed, KvRequest.Write<R> call, RetryBudget patience) {
     settled.put(committed.home(), revision);
     return patience
         .repeat(
@@ -64,13 +62,13 @@ final class TxnCompletion {
   }
 
   /** A reply that is right if it lacks the revision of no group. */
-  private record Draft(ShardResponse reply, Set<Long> lacking) {
-    CompletableFuture<ShardResponse> done() {
+  private record Draft<R>(R reply, Set<Long> lacking) {
+    CompletableFuture<R> done() {
       return CompletableFuture.completedFuture(reply);
     }
   }
 
-  private Draft draft(KvRequest.Write call) {
+  private <R> Draft<R> draft(KvRequest.Write<R> call) {
     Set<Long> lacking = new HashSet<>();
     CommitRevisions revisions =
         new CommitRevisions(
@@ -84,7 +82,7 @@ final class TxnCompletion {
               }
               return known;
             });
-    return new Draft(revisions.reply(call), lacking);
+    return new Draft<>(revisions.reply(call), lacking);
   }
 
   private long groupOf(Key key) {
@@ -96,7 +94,7 @@ final class TxnCompletion {
   }
 
   /** Returns the reply with revisions from history, or one without reads if it lacks some. */
-  private CompletableFuture<ShardResponse> searched(Draft first, KvRequest.Write call) {
+  private <R> CompletableFuture<R> searched(Draft<R> first, KvRequest.Write<R> call) {
     return CompletableFuture.allOf(
             first.lacking().stream()
                 .filter(settled::containsKey)
@@ -104,7 +102,7 @@ final class TxnCompletion {
                 .toArray(CompletableFuture[]::new))
         .thenApply(
             _ -> {
-              Draft last = draft(call);
+              Draft<R> last = draft(call);
               return last.lacking().isEmpty()
                   ? last.reply()
                   : KvRequests.reply(call, rehearsal.outcome().at(revision), null);
@@ -138,9 +136,7 @@ final class TxnCompletion {
         .thenCompose(
             reply -> {
               long found =
-                  reply instanceof ShardResponse.Found(ReadReply.Found(var version, _), _)
-                      ? version.modRevision()
-                      : 0;
+                  reply instanceof ReadReply.Found(var version, _) ? version.modRevision() : 0;
               return found > claimed && versions > 0
                   ? successor(key, claimed, found, versions - 1)
                   : CompletableFuture.completedFuture(found == claimed ? later : 0L);

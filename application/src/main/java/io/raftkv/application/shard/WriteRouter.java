@@ -7,8 +7,12 @@ import io.raftkv.application.service.TxnReplies;
 import io.raftkv.application.visit.RequestContext;
 import io.raftkv.application.visit.ShardResponse;
 import io.raftkv.domain.command.Fence;
+import io.raftkv.domain.command.KeyAccess;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.KeyRange;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /**
  * The writes of one sender, on their way to the groups that serve their keys.
@@ -21,55 +25,63 @@ import java.util.concurrent.CompletableFuture;
  */
 record WriteRouter(LocalReplicas groups, RequestContext sender, TransactionCounts counts) {
   /** Sends the write, and waits for its keys if they move or are claimed. */
-  CompletableFuture<ShardResponse> run(KvRequest.Write call) {
-    return new RetryBudget(groups).untilFound(() -> attempt(call));
+  <R> CompletableFuture<R> run(KvRequest.Write<R> call) {
+    return new RetryBudget(groups).untilFound(call, () -> attempt(call));
   }
 
   /** Sends the write once. */
-  CompletableFuture<ShardResponse> attempt(KvRequest.Write call) {
+  <R> CompletableFuture<R> attempt(KvRequest.Write<R> call) {
     long nextAttempt = WriteRoute.nextAttempt(groups);
     if (groups.map().all().isEmpty()) {
       return LocalShard.first(groups).write(sender, call, nextAttempt);
     }
-    OrderedTxnReply.Fault fault =
-        call instanceof KvRequest.OrderedTxn(var transaction, _)
-            ? TxnReplies.fault(transaction)
-            : null;
-    if (fault != null) {
+    if (call instanceof KvRequest.OrderedTxn txn
+        && TxnReplies.fault(txn.transaction()) instanceof OrderedTxnReply.Fault fault) {
       return CompletableFuture.completedFuture(
-          new ShardResponse.RanOrdered(new OrderedTxnReply.Invalid(fault)));
+          call.replyOf(txn, new OrderedTxnReply.Invalid(fault)));
     }
-    return WriteRoute.of(KvRequests.ranges(call), groups).thenCompose(route -> along(route, call));
+    return WriteRoute.of(ranges(call), groups).thenCompose(route -> along(route, call));
   }
 
-  private CompletableFuture<ShardResponse> along(WriteRoute route, KvRequest.Write call) {
+  /** Returns all keys that the write can read or change. */
+  private static List<KeyRange> ranges(KvRequest.Write<?> call) {
+    Stream<KeyAccess> needs =
+        switch (call) {
+          case KvRequest.Txn(var transaction, _) -> transaction.needs();
+          case KvRequest.OrderedTxn(var transaction, _) -> transaction.needs();
+          default -> KeyAccess.of(KvRequests.command(call));
+        };
+    return needs.map(KeyAccess::range).toList();
+  }
+
+  private <R> CompletableFuture<R> along(WriteRoute route, KvRequest.Write<R> call) {
     if (route.refusal() != null) {
       return CompletableFuture.completedFuture(call.refused(route.refusal()));
     }
     if (route.holders().size() > 1) {
       return call instanceof KvRequest.DeleteRange(var deletion, _) && deletion.atOnceKeys() == 0
           ? CompletableFuture.completedFuture(call.refused(Refusal.MOVED)) // to be parted anew
-          : new TwoPhaseCommit(this, route, call).run();
+          : new TwoPhaseCommit<>(groups, sender, counts, route, call).run();
     }
     long holder = route.holders().keySet().iterator().next();
     return recall(route, call)
         .thenCompose(
             known -> {
-              ShardResponse answer = KvRequests.recalled(call, known);
+              R answer = KvRequests.recalled(call, known);
               return answer == null
                   ? ShardLocator.byId(holder, groups).write(sender, call, route.nextAttempt())
                   : CompletableFuture.completedFuture(answer);
             })
         .thenApply(
             reply ->
-                reply.refusal() == Refusal.STORE_FULL
+                call.refusal(reply) == Refusal.STORE_FULL
                     ? call.refused(groups.distant().survey().whyFull(holder))
                     : reply);
   }
 
   /** Asks the former groups about the write, and about the deletion of which it is a part. */
   private CompletableFuture<ShardResponse.StoredOutcome> recall(
-      WriteRoute route, KvRequest.Write call) {
+      WriteRoute route, KvRequest.Write<?> call) {
     CompletableFuture<ShardResponse.StoredOutcome> own = route.recall(groups, sender, call.id());
     if (!(call instanceof KvRequest.DeleteRange(var deletion, _))) {
       return own;

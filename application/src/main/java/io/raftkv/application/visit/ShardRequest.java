@@ -34,9 +34,10 @@ public record ShardRequest(long shard, Body question) {
    * @param nextAttempt the first attempt to move keys that the sender's table does not know. A
    *     group that has taken part in it refuses a write with an id. 0 if the sender does not tell
    */
-  public record Execute(RequestContext sender, KvRequest call, long nextAttempt) implements Body {
+  public record Execute(RequestContext sender, KvRequest<?> call, long nextAttempt)
+      implements Body {
     /** Creates a request that does not depend on the sender's table. */
-    public Execute(RequestContext sender, KvRequest call) {
+    public Execute(RequestContext sender, KvRequest<?> call) {
       this(sender, call, 0);
     }
   }

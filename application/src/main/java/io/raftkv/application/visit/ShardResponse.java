@@ -1,5 +1,6 @@
 package io.raftkv.application.visit;
 
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.PageReply;
 import io.raftkv.application.api.RangeDeletionReply;
@@ -32,6 +33,36 @@ public sealed interface ShardResponse
         ImageResponse,
         FeedResponse,
         StatsResponse {
+  /** Wraps the reply to a write for the node that has sent the write. */
+  static <R> ShardResponse of(KvRequest.Write<R> request, R reply) {
+    return switch (request) {
+      case KvRequest.PlainWrite _ -> new Written((WriteReply) reply);
+      case KvRequest.Txn _ -> new Ran((TxnReply) reply);
+      case KvRequest.OrderedTxn _ -> new RanOrdered((OrderedTxnReply) reply);
+      case KvRequest.DeleteRange _ -> new RangeDeleted((RangeDeletionReply) reply);
+    };
+  }
+
+  /** Wraps the reply to a read, with the revision of the auth state that the group knew. */
+  static <R> ShardResponse of(KvRequest.Read<R> request, R reply, long authRevision) {
+    return switch (request) {
+      case KvRequest.Get _ -> new Found((ReadReply) reply, authRevision);
+      case KvRequest.Scan _ -> new Listed((PageReply) reply, authRevision);
+    };
+  }
+
+  /** Unwraps the reply to the request. This response must be one that a replica has made for it. */
+  default <R> R replyTo(KvRequest<R> request) {
+    return switch (request) {
+      case KvRequest.Get get -> request.replyOf(get, ((Found) this).reply());
+      case KvRequest.Scan scan -> request.replyOf(scan, ((Listed) this).reply());
+      case KvRequest.PlainWrite write -> request.replyOf(write, ((Written) this).reply());
+      case KvRequest.Txn txn -> request.replyOf(txn, ((Ran) this).reply());
+      case KvRequest.OrderedTxn txn -> request.replyOf(txn, ((RanOrdered) this).reply());
+      case KvRequest.DeleteRange delete -> request.replyOf(delete, ((RangeDeleted) this).reply());
+    };
+  }
+
   /** Returns why a write was not done; null if it was done, or if this answers something else. */
   default @Nullable WriteReply failure() {
     return switch (this) {
@@ -71,22 +102,14 @@ public sealed interface ShardResponse
    *
    * @param directoryRevision the revision of the directory that the group knew at that time
    */
-  record Found(ReadReply reply, long directoryRevision) implements ShardResponse {
-    public Found(ReadReply reply) {
-      this(reply, 0);
-    }
-  }
+  record Found(ReadReply reply, long directoryRevision) implements ShardResponse {}
 
   /**
    * Answers the read of a page.
    *
    * @param directoryRevision as in {@link Found}
    */
-  record Listed(PageReply reply, long directoryRevision) implements ShardResponse {
-    public Listed(PageReply reply) {
-      this(reply, 0);
-    }
-  }
+  record Listed(PageReply reply, long directoryRevision) implements ShardResponse {}
 
   /** Says whether the group serves the keys; or why it cannot say it now. */
   record Ownership(boolean all, @Nullable Refusal refusal) implements ShardResponse {}

@@ -130,10 +130,11 @@ final class ShardRetriesTest extends ShardsTestCase {
             groups,
             network ->
                 (address, visit, deadline) ->
-                    visit.shard() == last
-                            && visit.question() instanceof ShardRequest.Execute request
+                    visit.shard() == last && visit.question() instanceof ShardRequest.Execute
                         ? CompletableFuture.<ShardResponse>completedFuture(
-                            request.call().refused(Refusal.OVERLOADED))
+                            new ShardResponse.RangeDeleted(
+                                new RangeDeletionReply.Stopped(
+                                    0, new WriteReply.Refused(Refusal.OVERLOADED))))
                         : network.ask(address, visit, deadline))) {
       assertEquals(
           new RangeDeletionReply.Stopped(2, new WriteReply.Refused(Refusal.OVERLOADED)),

@@ -5,33 +5,22 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.raftkv.application.api.Deadlines;
 import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.Leases;
-import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTxnReply;
-import io.raftkv.application.api.PageQuery;
 import io.raftkv.application.api.PageReply;
-import io.raftkv.application.api.RangeDeletion;
 import io.raftkv.application.api.RangeDeletionReply;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.ReadReply;
-import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
-import io.raftkv.domain.command.Precondition;
-import io.raftkv.domain.command.RequestId;
-import io.raftkv.domain.key.Key;
-import java.time.Duration;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** A store that counts and times the operations of another store. */
 public final class MeteredStore implements KeyValueStore {
@@ -155,133 +144,45 @@ public final class MeteredStore implements KeyValueStore {
     };
   }
 
-  private static Status ofDeletion(RangeDeletionReply reply) {
+  /** Returns the status of a reply. A transaction succeeds with either of its branches. */
+  private static Status status(Object reply) {
     return switch (reply) {
-      case RangeDeletionReply.Done _ -> Status.SUCCESS;
-      case RangeDeletionReply.Stopped(long _, WriteReply why) -> ofWrite(why);
-    };
-  }
-
-  /** Returns the status of a transaction, which succeeds with either of its branches. */
-  private static Status ofTxn(TxnReply reply) {
-    return switch (reply) {
-      case TxnReply.Done _ -> Status.SUCCESS;
-      case TxnReply.Unread _ -> Status.UNKNOWN;
-      case TxnReply.Failed(WriteReply why) -> ofWrite(why);
-    };
-  }
-
-  private static Status ofOrdered(OrderedTxnReply reply) {
-    return switch (reply) {
-      case OrderedTxnReply.Done _ -> Status.SUCCESS;
-      case OrderedTxnReply.Unread _ -> Status.UNKNOWN;
-      case OrderedTxnReply.Invalid _ -> Status.REFUSED;
-      case OrderedTxnReply.Failed(WriteReply why) -> ofWrite(why);
-    };
-  }
-
-  private static Status ofRead(ReadReply reply) {
-    return switch (reply) {
-      case ReadReply.Found _ -> Status.SUCCESS;
-      case ReadReply.NotFound _ -> Status.NOT_FOUND;
-      case ReadFailure failure -> ofFailure(failure);
-    };
-  }
-
-  private static Status ofPage(PageReply reply) {
-    return switch (reply) {
-      case PageReply.Page _ -> Status.SUCCESS;
-      case ReadFailure failure -> ofFailure(failure);
-    };
-  }
-
-  private static Status ofFailure(ReadFailure failure) {
-    return switch (failure) {
-      case ReadFailure.Compacted _, ReadFailure.NotYet _ -> Status.NOT_FOUND;
+      case WriteReply write -> ofWrite(write);
+      case ReadReply.Found _,
+          PageReply.Page _,
+          TxnReply.Done _,
+          OrderedTxnReply.Done _,
+          RangeDeletionReply.Done _ ->
+          Status.SUCCESS;
+      case ReadReply.NotFound _, ReadFailure.Compacted _, ReadFailure.NotYet _ -> Status.NOT_FOUND;
       case ReadFailure.Denied _ -> Status.DENIED;
-      case ReadFailure.Refused _ -> Status.REFUSED;
+      case ReadFailure.Refused _, OrderedTxnReply.Invalid _ -> Status.REFUSED;
+      case TxnReply.Unread _, OrderedTxnReply.Unread _ -> Status.UNKNOWN;
+      case TxnReply.Failed(WriteReply why) -> ofWrite(why);
+      case OrderedTxnReply.Failed(WriteReply why) -> ofWrite(why);
+      case RangeDeletionReply.Stopped(long _, WriteReply why) -> ofWrite(why);
+      default -> Status.ERROR;
+    };
+  }
+
+  private static Operation operation(KvRequest<?> request) {
+    return switch (request) {
+      case KvRequest.Get _ -> Operation.GET;
+      case KvRequest.Scan _ -> Operation.SCAN;
+      case KvRequest.Put _ -> Operation.PUT;
+      case KvRequest.Delete _ -> Operation.DELETE;
+      case KvRequest.Batch _ -> Operation.BATCH;
+      case KvRequest.SetTimeToLive _ -> Operation.TTL;
+      case KvRequest.Txn _, KvRequest.OrderedTxn _ -> Operation.TXN;
+      case KvRequest.DeleteRange _ -> Operation.DELETE_RANGE;
+      case KvRequest.Compact _, KvRequest.BumpRevision _ -> Operation.COMPACT; // both end history
     };
   }
 
   @Override
-  public CompletableFuture<WriteReply> put(Command.Put put, @Nullable RequestId id) {
+  public <R> CompletableFuture<R> execute(KvRequest<R> request) {
     long start = System.nanoTime();
-    return metered(Operation.PUT, MeteredStore::ofWrite, store.put(put, id), start);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> delete(
-      Key key, Precondition precondition, @Nullable RequestId id) {
-    long start = System.nanoTime();
-    return metered(
-        Operation.DELETE, MeteredStore::ofWrite, store.delete(key, precondition, id), start);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> batch(List<Command.Change> changes, @Nullable RequestId id) {
-    long start = System.nanoTime();
-    return metered(Operation.BATCH, MeteredStore::ofWrite, store.batch(changes, id), start);
-  }
-
-  @Override
-  public CompletableFuture<RangeDeletionReply> deleteRange(
-      RangeDeletion deletion, @Nullable RequestId id) {
-    long start = System.nanoTime();
-    return metered(
-        Operation.DELETE_RANGE, MeteredStore::ofDeletion, store.deleteRange(deletion, id), start);
-  }
-
-  @Override
-  public CompletableFuture<TxnReply> txn(Transaction transaction, @Nullable RequestId id) {
-    long start = System.nanoTime();
-    return metered(Operation.TXN, MeteredStore::ofTxn, store.txn(transaction, id), start);
-  }
-
-  @Override
-  public CompletableFuture<OrderedTxnReply> txn(
-      OrderedTransaction transaction, @Nullable RequestId id) {
-    long start = System.nanoTime();
-    return metered(Operation.TXN, MeteredStore::ofOrdered, store.txn(transaction, id), start);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> compact(long revision) {
-    long start = System.nanoTime();
-    return metered(Operation.COMPACT, MeteredStore::ofWrite, store.compact(revision), start);
-  }
-
-  /** Counts the leap as a compaction, because it ends the history as well. */
-  @Override
-  public CompletableFuture<WriteReply> leapAhead(long above) {
-    long start = System.nanoTime();
-    return metered(Operation.COMPACT, MeteredStore::ofWrite, store.leapAhead(above), start);
-  }
-
-  @Override
-  public CompletableFuture<WriteReply> setTimeToLive(
-      Key key, @Nullable Duration timeToLive, @Nullable RequestId id) {
-    long start = System.nanoTime();
-    return metered(
-        Operation.TTL, MeteredStore::ofWrite, store.setTimeToLive(key, timeToLive, id), start);
-  }
-
-  @Override
-  public CompletableFuture<ReadReply> get(Key key, ReadConsistency consistency) {
-    long start = System.nanoTime();
-    return metered(Operation.GET, MeteredStore::ofRead, store.get(key, consistency), start);
-  }
-
-  @Override
-  public CompletableFuture<ReadReply> getAt(Key key, long revision, ReadConsistency consistency) {
-    long start = System.nanoTime();
-    return metered(
-        Operation.GET, MeteredStore::ofRead, store.getAt(key, revision, consistency), start);
-  }
-
-  @Override
-  public CompletableFuture<PageReply> scan(PageQuery query) {
-    long start = System.nanoTime();
-    return metered(Operation.SCAN, MeteredStore::ofPage, store.scan(query), start);
+    return metered(operation(request), MeteredStore::status, store.execute(request), start);
   }
 
   @Override

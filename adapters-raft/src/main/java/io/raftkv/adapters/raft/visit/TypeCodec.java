@@ -44,6 +44,9 @@ interface TypeCodec {
 
   private static TypeCodec create(Type type) {
     if (type instanceof ParameterizedType generic) {
+      if (generic.getRawType() instanceof Class<?> raw && raw.isSealed()) {
+        return of(raw); // the name of the record decides its type arguments
+      }
       TypeCodec element = of(generic.getActualTypeArguments()[0]);
       if (generic.getRawType() == List.class) {
         return new Many(element, List::copyOf);

@@ -158,7 +158,9 @@ final class RecordCodecTest {
       return;
     }
     TypeCodec form = TypeCodec.of(type);
-    if (type instanceof ParameterizedType generic) {
+    if (type instanceof ParameterizedType generic && form instanceof SealedTypeCodec) {
+      walk(generic.getRawType());
+    } else if (type instanceof ParameterizedType generic) {
       Stream.of(generic.getActualTypeArguments()).forEach(this::walk);
     } else if (type instanceof Class<?> one && form instanceof SealedTypeCodec) {
       Stream.of(one.getPermittedSubclasses()).forEach(this::walk);

@@ -1,0 +1,109 @@
+package io.raftkv.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.KvRequest;
+import io.raftkv.application.api.OrderedTransaction;
+import io.raftkv.application.api.PageQuery;
+import io.raftkv.application.api.PageReply;
+import io.raftkv.application.api.RangeDeletion;
+import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.Transaction;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.state.Retention;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** No kind of request reaches keys outside of the caller's scope. */
+final class RequestAuthorizationTest {
+  private static final Key KEY = Key.of("other/k");
+  private static final Command.Put PUT =
+      new Command.Put(KEY, Value.of("v"), Command.NO_DEADLINE, Precondition.NONE);
+  private static final KvRequest.Scan SCAN =
+      new KvRequest.Scan(new PageQuery(KeyRange.ALL, false, 9, 99, ReadConsistency.LINEARIZABLE));
+
+  /** The requests that a reader of "own/" may not make, with the audit event of each. */
+  private static final Map<KvRequest<?>, String> DENIED =
+      Map.of(
+          new KvRequest.Get(KEY, KvRequest.Get.NOW, ReadConsistency.STALE),
+              "read_keys other/k DENIED scope",
+          new KvRequest.Put(PUT, null), "write_keys other/k DENIED role",
+          new KvRequest.Delete(KEY, Precondition.NONE, null), "write_keys other/k DENIED role",
+          new KvRequest.Batch(List.of(PUT), null), "write_keys other/k DENIED role",
+          new KvRequest.SetTimeToLive(KEY, null, null), "write_keys other/k DENIED role",
+          new KvRequest.Txn(
+                  new Transaction(
+                      List.of(), List.of(new Transaction.Operation.Read(KEY)), List.of()),
+                  null),
+              "read_keys other/k DENIED scope",
+          new KvRequest.OrderedTxn(
+                  new OrderedTransaction(
+                      List.of(),
+                      List.of(new OrderedTransaction.Operation.Write(new TxnTree.Write.Put(PUT))),
+                      List.of(),
+                      99),
+                  null),
+              "write_keys other/k DENIED role",
+          new KvRequest.DeleteRange(new RangeDeletion(KeyRange.ALL), null),
+              "write_keys  DENIED role",
+          new KvRequest.Compact(1), "compact  DENIED role",
+          new KvRequest.BumpRevision(1), "compact  DENIED role");
+
+  private final TestStore live =
+      new TestStore(ScriptedLog::new, new Retention(1_000, 1 << 24), InstantSource.system());
+  private final KeyValueStore reader =
+      new ScopedCallers(live).store("reader", Role.READ, Scope.of(List.of(Key.of("own/"))));
+
+  @AfterEach
+  void close() {
+    live.close();
+  }
+
+  @Test
+  void eachRequestIsDeniedAndAuditedOnce() {
+    DENIED.forEach(
+        (request, event) -> {
+          int before = live.access().audit().lines().size();
+          Denial why = event.endsWith("role") ? Denial.ROLE : Denial.SCOPE;
+          assertEquals(request.denied(why), reader.execute(request).join());
+          List<String> lines = live.access().audit().lines();
+          assertEquals(List.of("reader " + event), lines.subList(before, lines.size()));
+        });
+  }
+
+  @Test
+  void aScanLeavesOutTheKeysOfOthers() {
+    var _ = live.store().put(PUT, null).join();
+    assertEquals(1, ((PageReply.Page) live.store().execute(SCAN).join()).entries().size());
+    assertEquals(List.of(), ((PageReply.Page) reader.execute(SCAN).join()).entries());
+  }
+
+  @Test
+  void theTestsAboveCoverEachKindOfRequest() {
+    assertEquals(
+        records(KvRequest.class).collect(Collectors.toSet()),
+        Stream.concat(DENIED.keySet().stream(), Stream.of(SCAN))
+            .map(Object::getClass)
+            .collect(Collectors.toSet()));
+  }
+
+  private static Stream<Class<?>> records(Class<?> type) {
+    return type.isSealed()
+        ? Stream.of(type.getPermittedSubclasses()).flatMap(RequestAuthorizationTest::records)
+        : Stream.of(type);
+  }
+}
