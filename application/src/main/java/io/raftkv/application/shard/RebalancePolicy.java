@@ -1,6 +1,6 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.shard.ShardBalancer.Kind;
+import io.raftkv.application.shard.BalancerAction.Kind;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardMap;

@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
@@ -24,13 +23,10 @@ public final class ReplicaReconciler {
   private final LocalReplicas groups;
   private final Duration transfersApart;
   private final LongSupplier nanoTime;
-  private final BiConsumer<ShardBalancer.Kind, String> observer;
+  private final BiConsumer<BalancerAction.Kind, String> observer;
   private final Map<Long, CompletableFuture<?>> changes = new HashMap<>();
   private final Cooldowns<Long> transferred = new Cooldowns<>(Duration.ofMinutes(1));
   private long spreadNanos;
-
-  /** A node that is to join a group or to leave it. */
-  record Step(Member node, boolean joins) {}
 
   /**
    * Creates an object that looks after the groups of this node.
@@ -43,7 +39,7 @@ public final class ReplicaReconciler {
       LocalReplicas groups,
       Duration transfersApart,
       LongSupplier nanoTime,
-      BiConsumer<ShardBalancer.Kind, String> observer) {
+      BiConsumer<BalancerAction.Kind, String> observer) {
     this.groups = groups;
     this.transfersApart = transfersApart;
     this.nanoTime = nanoTime;
@@ -62,7 +58,7 @@ public final class ReplicaReconciler {
       Cluster cluster = led(shard.id());
       if (cluster != null
           && !changes.containsKey(shard.id())
-          && next(shard.replicas().keySet(), cluster.lastReported(), nodes) != null) {
+          && MemberChange.next(shard.replicas().keySet(), cluster.lastReported(), nodes) != null) {
         // A stale table would undo the move that made this node a member.
         changes.put(
             shard.id(),
@@ -99,8 +95,10 @@ public final class ReplicaReconciler {
 
   private CompletableFuture<Void> change(long id, Cluster cluster) {
     Shard shard = groups.map().find(id);
-    Step step =
-        shard == null ? null : next(shard.replicas().keySet(), cluster.lastReported(), nodes());
+    MemberChange step =
+        shard == null
+            ? null
+            : MemberChange.next(shard.replicas().keySet(), cluster.lastReported(), nodes());
     if (step != null) {
       Member node = step.node();
       return CompletableFuture.allOf(
@@ -109,50 +107,6 @@ public final class ReplicaReconciler {
               : cluster.remove(node.id()));
     }
     return CompletableFuture.allOf();
-  }
-
-  /**
-   * Returns the next change of a group's members; null if none is due. A member leaves only after
-   * the one that comes for it has all keys, and only if a quorum of the rest answers.
-   *
-   * @param named the nodes that the table names
-   * @param present the members of the group
-   * @param nodes the members of the cluster
-   */
-  static @Nullable Step next(Set<String> named, List<Member> present, List<Member> nodes) {
-    boolean isComplete = true;
-    Member empty = null; // a node that runs while its replica is silent may have lost its data
-    for (String id : named) {
-      Member node = find(nodes, id);
-      Member member = find(present, id);
-      if (node != null && node.answers()) {
-        if (member == null || !member.voter()) {
-          return new Step(node, true);
-        }
-        empty = member.answers() ? empty : node;
-      }
-      isComplete &= node != null && member != null;
-    }
-    for (Member member : present) {
-      boolean isGone = !nodes.isEmpty() && find(nodes, member.id()) == null;
-      boolean isSpare =
-          isComplete && !named.contains(member.id()) && (empty == null || !member.answers());
-      List<Member> rest =
-          present.stream().filter(other -> other.voter() && !other.equals(member)).toList();
-      if ((isGone || isSpare) && 2 * rest.stream().filter(Member::answers).count() > rest.size()) {
-        return new Step(member, false);
-      }
-    }
-    return empty == null ? null : new Step(empty, true);
-  }
-
-  private static @Nullable Member find(List<Member> members, String id) {
-    for (Member member : members) {
-      if (member.id().equals(id)) {
-        return member;
-      }
-    }
-    return null;
   }
 
   private void spread(long now) {
@@ -176,7 +130,7 @@ public final class ReplicaReconciler {
                   reply -> {
                     if (reply instanceof ChangeReply.Done(String leader)) {
                       observer.accept(
-                          ShardBalancer.Kind.LEADER,
+                          BalancerAction.Kind.LEADER,
                           "shard " + id + " is led by " + leader + " now, which led fewer groups");
                     }
                   }));

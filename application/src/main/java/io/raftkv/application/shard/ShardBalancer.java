@@ -24,27 +24,11 @@ public final class ShardBalancer {
   private final BalancerOptions rules;
   private final ShardAdminService table;
   private final LongSupplier nanoTime;
-  private final BiConsumer<Kind, String> observer;
+  private final BiConsumer<BalancerAction.Kind, String> observer;
   private final RebalancePolicy replicas;
   private final SplitMergePolicy ranges;
   private final Queue<Long> unsplit = new ConcurrentLinkedQueue<>();
   private CompletableFuture<?> pending = CompletableFuture.allOf();
-
-  /** A kind of change that the cluster makes by itself. */
-  public enum Kind {
-    /** A large or busy group is split. */
-    SPLIT,
-    /** A large or busy group could not be split. */
-    SPLIT_FAILED,
-    /** Two small neighbours merge. */
-    MERGE,
-    /** A replica is replaced, added or dropped. */
-    REPAIR,
-    /** A replica moves to even out nodes or zones. */
-    BALANCE,
-    /** A leadership passes to a node that leads fewer groups. */
-    LEADER
-  }
 
   /**
    * Creates a planner.
@@ -56,7 +40,7 @@ public final class ShardBalancer {
       LocalReplicas groups,
       BalancerOptions rules,
       LongSupplier nanoTime,
-      BiConsumer<Kind, String> observer) {
+      BiConsumer<BalancerAction.Kind, String> observer) {
     this.groups = groups;
     this.rules = rules;
     this.table = new ShardAdminService(groups, rules);
@@ -97,7 +81,7 @@ public final class ShardBalancer {
 
   private CompletableFuture<?> begin(BalancerAction plan) {
     return switch (plan) {
-      case BalancerAction.Change(Kind kind, var step, String text) ->
+      case BalancerAction.Change(BalancerAction.Kind kind, var step, String text) ->
           table
               .run(new AdminPlanner.AdminPlan(List.of(step), null))
               .thenAccept(
@@ -126,7 +110,7 @@ public final class ShardBalancer {
             reply -> {
               if (reply instanceof Reply.Begun(long id)) {
                 observer.accept(
-                    Kind.SPLIT,
+                    BalancerAction.Kind.SPLIT,
                     "shard "
                         + plan.id()
                         + " gives keys to the new shard "
@@ -142,7 +126,7 @@ public final class ShardBalancer {
   private void failed(BalancerAction.SplitInHalf plan, String why) {
     unsplit.add(plan.id());
     observer.accept(
-        Kind.SPLIT_FAILED,
+        BalancerAction.Kind.SPLIT_FAILED,
         "shard " + plan.id() + " is not split although " + plan.reason() + ": " + why);
   }
 

@@ -156,7 +156,7 @@ final class SplitMergePolicy {
       Shard larger = upwards ? pair.upper : pair.lower;
       if (layout.isCalm(larger) && placement.tooFullToMerge(smaller, larger.id()) == null) {
         return new BalancerAction.Change(
-            ShardBalancer.Kind.MERGE,
+            BalancerAction.Kind.MERGE,
             new ShardCommand.Merge(smaller.id(), larger.id()),
             "shard "
                 + smaller.id()

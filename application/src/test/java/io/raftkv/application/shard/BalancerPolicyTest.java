@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.raftkv.application.api.Cluster.Member;
 import io.raftkv.application.api.Shards;
-import io.raftkv.application.shard.ShardBalancer.Kind;
+import io.raftkv.application.shard.BalancerAction.Kind;
 import io.raftkv.application.visit.StatsResponse.ShardStats;
 import io.raftkv.domain.shard.Shard;
 import java.time.Duration;
@@ -135,10 +135,10 @@ final class BalancerPolicyTest {
     List<Member> running = cluster.nodes.keySet().stream().map(cluster::member).toList();
     cluster.answer("n3", false);
     List<Member> present = cluster.nodes.keySet().stream().map(cluster::member).toList();
-    assertNull(ReplicaReconciler.next(Set.of("n2", "n3"), present, present));
+    assertNull(MemberChange.next(Set.of("n2", "n3"), present, present));
     assertEquals(
-        new ReplicaReconciler.Step(running.getLast(), true),
-        ReplicaReconciler.next(Set.of("n2", "n3"), present, running),
+        new MemberChange(running.getLast(), true),
+        MemberChange.next(Set.of("n2", "n3"), present, running),
         "a node that has lost its replica joins again");
   }
 

@@ -5,7 +5,7 @@ import static io.raftkv.application.shard.SimulatedCluster.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.shard.ShardBalancer.Kind;
+import io.raftkv.application.shard.BalancerAction.Kind;
 import io.raftkv.domain.shard.Shard;
 import java.util.Arrays;
 import java.util.IntSummaryStatistics;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Cluster.Member;
-import io.raftkv.application.shard.ShardBalancer.Kind;
+import io.raftkv.application.shard.BalancerAction.Kind;
 import io.raftkv.application.visit.StatsResponse;
 import io.raftkv.application.visit.StatsResponse.ShardStats;
 import io.raftkv.domain.command.Command;
@@ -254,9 +254,9 @@ final class SimulatedCluster {
           new ShardCommand.SetStage(
               shard.id(), shard.move().back() ? Shard.Stage.ENDED : Shard.Stage.SERVING, true));
     }
-    if (ReplicaReconciler.next(
+    if (MemberChange.next(
             shard.replicas().keySet(), voters.stream().map(this::member).toList(), all)
-        instanceof ReplicaReconciler.Step(Member node, boolean joins)) {
+        instanceof MemberChange(Member node, boolean joins)) {
       assertTrue(joins ? voters.add(node.id()) : voters.remove(node.id()));
       assertTrue(hasQuorum(voters), "a change of members cost the quorum");
     }

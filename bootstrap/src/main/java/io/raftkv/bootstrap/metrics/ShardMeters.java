@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 import io.raftkv.application.api.Shards.View;
-import io.raftkv.application.shard.ShardBalancer;
+import io.raftkv.application.shard.BalancerAction;
 import io.raftkv.application.shard.ShardClient;
 import io.raftkv.application.shard.TransactionCounts;
 import io.raftkv.domain.shard.Shard;
@@ -30,7 +30,8 @@ import java.util.stream.Collectors;
 public final class ShardMeters {
   private final MeterRegistry registry;
   private final String nodeId;
-  private final Map<ShardBalancer.Kind, Counter> changes = new EnumMap<>(ShardBalancer.Kind.class);
+  private final Map<BalancerAction.Kind, Counter> changes =
+      new EnumMap<>(BalancerAction.Kind.class);
   private final List<PerShard> perShard = new ArrayList<>();
   private final Map<Long, Long> movingNanos = new ConcurrentHashMap<>(); // since when, by shard
   private volatile List<View> shards = List.of();
@@ -77,7 +78,7 @@ public final class ShardMeters {
         "raftkv_shard_load",
         "keys of a shard read and written a second, at its leader",
         shard -> shard.detail().requestsPerSecond());
-    for (ShardBalancer.Kind kind : ShardBalancer.Kind.values()) {
+    for (BalancerAction.Kind kind : BalancerAction.Kind.values()) {
       changes.put(
           kind,
           Counter.builder("raftkv_shards_changes")
@@ -107,7 +108,7 @@ public final class ShardMeters {
   }
 
   /** Counts a change. Thread-safe. */
-  public void changed(ShardBalancer.Kind kind) {
+  public void changed(BalancerAction.Kind kind) {
     Objects.requireNonNull(changes.get(kind)).increment();
   }
 

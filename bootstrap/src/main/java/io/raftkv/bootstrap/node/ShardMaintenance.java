@@ -3,6 +3,7 @@ package io.raftkv.bootstrap.node;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.BalancerAction;
 import io.raftkv.application.shard.BalancerOptions;
 import io.raftkv.application.shard.ReplicaReconciler;
 import io.raftkv.application.shard.ShardBalancer;
@@ -67,9 +68,9 @@ final class ShardMaintenance {
     return List.of(groups.distant().survey()::look, members::look, planner::look, this::measure);
   }
 
-  private void changed(ShardBalancer.Kind kind, String text) {
+  private void changed(BalancerAction.Kind kind, String text) {
     meters().changed(kind);
-    if (kind == ShardBalancer.Kind.SPLIT_FAILED) {
+    if (kind == BalancerAction.Kind.SPLIT_FAILED) {
       LOG.warn("{}", text);
     } else {
       LOG.info("{}", text);
