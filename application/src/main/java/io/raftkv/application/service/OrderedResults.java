@@ -6,6 +6,7 @@ import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.OrderedTxnReply.Chosen;
 import io.raftkv.application.api.OrderedTxnReply.Result;
 import io.raftkv.application.api.ResponseBudget;
+import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.TxnTree.Write;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -89,9 +91,13 @@ final class OrderedResults {
     this.effects = isPreview ? Stream.generate(() -> 0L).iterator() : applied.effects().iterator();
   }
 
-  /** Collects the results as soon as this node can read them. */
+  /**
+   * Collects the results as soon as this node can read them.
+   *
+   * @param whenApplied waits until this node has applied the transaction
+   */
   static CompletableFuture<OrderedTxnReply> reply(
-      ReplicatedStore store,
+      Supplier<CompletableFuture<ReadBarrier.Reached>> whenApplied,
       TxnReads reads,
       OrderedTransaction transaction,
       Outcome.OrderedTxnApplied applied) {
@@ -99,8 +105,8 @@ final class OrderedResults {
       return CompletableFuture.completedFuture(withoutReads(transaction, applied));
     }
     long created = applied.before() < applied.revision() ? applied.revision() : 0;
-    return store
-        .whenApplied()
+    return whenApplied
+        .get()
         .thenCompose(
             reached ->
                 collect(

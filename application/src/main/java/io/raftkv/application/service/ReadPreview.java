@@ -2,9 +2,9 @@ package io.raftkv.application.service;
 
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTxnReply;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.port.ReadBarrier;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.TxnTree;
@@ -39,17 +39,21 @@ final class ReadPreview {
       CompletableFuture.completedFuture(Optional.empty());
   private static final WriteReply TOO_LARGE = new WriteReply.Applied(new Outcome.TooManyKeys());
 
-  private final ReplicatedStore store;
+  private final Supplier<CompletableFuture<ReadBarrier.Reached>> barrier;
   private final StateMachine state;
   private final BooleanSupplier isRetry;
 
   /**
    * Creates the check of one request.
    *
+   * @param barrier waits until a linearizable read may use the state
    * @param isRetry whether the request has been applied before, so that it must not be refused
    */
-  ReadPreview(ReplicatedStore store, StateMachine state, BooleanSupplier isRetry) {
-    this.store = store;
+  ReadPreview(
+      Supplier<CompletableFuture<ReadBarrier.Reached>> barrier,
+      StateMachine state,
+      BooleanSupplier isRetry) {
+    this.barrier = barrier;
     this.state = state;
     this.isRetry = isRetry;
   }
@@ -82,8 +86,8 @@ final class ReadPreview {
 
   private CompletableFuture<Optional<WriteReply>> afterBarrier(
       Supplier<CompletableFuture<Boolean>> isTooLarge) {
-    return store
-        .whenReadable(ReadConsistency.LINEARIZABLE)
+    return barrier
+        .get()
         .thenCompose(
             reached -> {
               if (reached.refusal() != null) {

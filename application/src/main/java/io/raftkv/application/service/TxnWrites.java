@@ -2,6 +2,7 @@ package io.raftkv.application.service;
 
 import io.raftkv.application.api.OrderedTransaction;
 import io.raftkv.application.api.OrderedTxnReply;
+import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Transaction;
 import io.raftkv.application.api.TxnReply;
 import io.raftkv.application.api.WriteReply;
@@ -25,7 +26,7 @@ record TxnWrites(
 
   private ReadPreview preview() {
     return new ReadPreview(
-        store,
+        () -> store.whenReadable(ReadConsistency.LINEARIZABLE),
         state,
         () ->
             id != null && state.recall(DedupRules.clientOf(authority, id), id.sequence()) != null);
@@ -88,7 +89,7 @@ record TxnWrites(
             reply -> {
               if (reply instanceof WriteReply.Applied(Outcome.OrderedTxnApplied applied)) {
                 counts.add(branches, applied);
-                return OrderedResults.reply(store, reads, transaction, applied);
+                return OrderedResults.reply(store::whenApplied, reads, transaction, applied);
               }
               return CompletableFuture.completedFuture(new OrderedTxnReply.Failed(reply));
             });
