@@ -7,6 +7,7 @@ import io.raftkv.application.api.Watch;
 import io.raftkv.application.api.WatchQuery;
 import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.Watcher;
+import io.raftkv.application.watch.UncaughtErrors;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.state.KeyChange;
@@ -110,9 +111,8 @@ final class ShardedWatch implements Watch, Executor {
     } catch (RuntimeException fault) {
       groups.first().watches().failed(fault);
       end(new WatchSignal.Failed());
-    } catch (Error fault) { // the executor would hide it
-      Thread thread = Thread.currentThread();
-      thread.getUncaughtExceptionHandler().uncaughtException(thread, fault);
+    } catch (Error error) {
+      UncaughtErrors.report(error);
     }
   }
 

@@ -200,9 +200,8 @@ public final class WatchHub implements PermittedWatches {
       loop.endTurn();
     } catch (RuntimeException fault) {
       loop.fail(fault);
-    } catch (Error fault) {
-      Thread thread = Thread.currentThread();
-      thread.getUncaughtExceptionHandler().uncaughtException(thread, fault);
+    } catch (Error error) {
+      UncaughtErrors.report(error);
     }
   }
 
