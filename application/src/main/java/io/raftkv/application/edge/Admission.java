@@ -7,13 +7,17 @@ import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.Watches;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.rooted.Namespace;
+import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Rights;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The answer of the {@link AdmissionControl} to a request. An API only translates it. */
 public sealed interface Admission {
@@ -83,6 +87,13 @@ public sealed interface Admission {
     /** Returns what the caller may do, in terms of the keys of its {@link #store}. */
     public Rights rights() {
       return Namespace.of(caller.root()).toCaller(caller.rights());
+    }
+
+    /** Returns why the caller may not do the action with every key of the range; null if it may. */
+    public @Nullable Denial denial(Action action, KeyRange range) {
+      return AccessPolicy.decide(rights(), action, range) instanceof Decision.Denied(Denial why)
+          ? why
+          : null;
     }
 
     /** Returns where the caller's keys are now. */

@@ -8,9 +8,8 @@ import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.edge.Admission;
 import io.raftkv.application.edge.AdmissionControl;
 import io.raftkv.application.problem.Problem;
-import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
-import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.KeyRange;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +122,7 @@ final class CallContext {
    * the keys that the caller may not see, and clients of etcd would take the rest for the whole.
    */
   static KeyValueStore store(Admission.Granted caller, Action action, KeyRange range) {
-    if (AccessPolicy.decide(caller.rights(), action, range) instanceof Decision.Denied(var why)) {
+    if (caller.denial(action, range) instanceof Denial why) {
       throw new EtcdException(EtcdErrors.of(why));
     }
     return caller.store();
