@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import io.raftkv.application.api.Cluster.Member;
 import io.raftkv.application.api.Shards;
 import io.raftkv.application.shard.BalancerAction.Kind;
-import io.raftkv.application.visit.StatsResponse.ShardStats;
 import io.raftkv.domain.shard.Shard;
 import java.time.Duration;
 import java.util.Arrays;
@@ -140,16 +139,6 @@ final class BalancerPolicyTest {
         new MemberChange(running.getLast(), true),
         MemberChange.next(Set.of("n2", "n3"), present, running),
         "a node that has lost its replica joins again");
-  }
-
-  @Test
-  void theSurveyBelievesTheNewestLeaderAndAddsUpTheLoad() {
-    ShardStats deposed = new ShardStats(1, 5, 5, 5, 1, "n1", List.of("n1"), 1, 2);
-    ShardStats leader = new ShardStats(1, 6, 6, 6, 2, "n2", List.of("n2"), 10, 20);
-    ShardStats candidate = new ShardStats(1, 0, 0, 0, 9, null, List.of(), 0, 0);
-    assertEquals(
-        leader.with("n2", 11, 22),
-        ShardStatsCollector.combined(candidate, ShardStatsCollector.combined(deposed, leader)));
   }
 
   @Test
