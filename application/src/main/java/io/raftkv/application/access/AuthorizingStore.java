@@ -141,7 +141,7 @@ final class AuthorizingStore implements KeyValueStore {
     return null;
   }
 
-  /** To get the previous values of the deleted keys, the caller must be able to read them. */
+  /** Returns why the caller may not delete ranges, or may not read their previous values. */
   private @Nullable Denial deletionDenial(RangeDeletion deletion) {
     Denial why = roleDenial(Action.WRITE_KEYS);
     return why == null && deletion.previousBytes() != 0

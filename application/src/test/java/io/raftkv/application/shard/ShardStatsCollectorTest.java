@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** How the reports of other nodes combine, and the limits that their quotas set for this node. */
+/** The reports of other nodes combine, and their quotas limit the groups of this node. */
 final class ShardStatsCollectorTest {
   private static ShardStats group(long id, long bytes) {
     return new ShardStats(id, 0, bytes, 0, 0, null, List.of(), 0, 0);
