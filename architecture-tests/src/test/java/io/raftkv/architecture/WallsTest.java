@@ -1,7 +1,9 @@
 package io.raftkv.architecture;
 
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.CanBeAnnotated.Predicates.annotatedWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -11,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.library.GeneralCodingRules;
+import io.raftkv.domain.DomainOnly;
 import java.util.List;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
@@ -184,6 +187,19 @@ final class WallsTest {
         .haveRawType(java.util.HashMap.class)
         .orShould()
         .haveRawType(java.util.HashSet.class)
+        .check(CLASSES);
+  }
+
+  @Test
+  void onlyTheDomainUsesItsInternals() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage(DOMAIN)
+        .should()
+        .dependOnClassesThat()
+        .areAnnotatedWith(DomainOnly.class)
+        .orShould()
+        .accessTargetWhere(target(annotatedWith(DomainOnly.class)))
         .check(CLASSES);
   }
 

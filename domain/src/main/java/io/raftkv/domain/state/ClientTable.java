@@ -65,10 +65,15 @@ final class ClientTable {
         return;
       }
       longestSilent.remove();
-      bytes -= MemoryEstimate.of(client);
+      bytes -= client.memoryBytes();
       shares.remove(client);
-      hash.remove(client);
-      client.unpacked().requests().forEach(request -> hash.remove(client.client(), request));
+      client.removeFrom(hash);
+      client
+          .unpacked()
+          .requests()
+          .forEach(
+              request ->
+                  hash.removeRequest(client.client(), request.sequence(), request.outcome()));
     }
   }
 
@@ -79,8 +84,8 @@ final class ClientTable {
         return;
       }
       PackedSession seenNow = client.seenAt(millis);
-      hash.remove(client);
-      hash.add(seenNow);
+      client.removeFrom(hash);
+      seenNow.addTo(hash);
       latest.setValue(seenNow);
     }
   }
@@ -209,17 +214,19 @@ final class ClientTable {
         (before == null ? PackedSession.none(client, nowMillis) : before)
             .with(request, nowMillis, limits.requestsPerClient());
     clients.put(client, after);
-    bytes += MemoryEstimate.of(after);
+    bytes += after.memoryBytes();
     shares.add(after);
     if (before != null) {
-      bytes -= MemoryEstimate.of(before);
+      bytes -= before.memoryBytes();
       shares.remove(before);
-      hash.remove(before);
-      before.upTo(after.forgottenUpTo()).forEach(old -> hash.remove(client, old));
+      before.removeFrom(hash);
+      before
+          .upTo(after.forgottenUpTo())
+          .forEach(old -> hash.removeRequest(client, old.sequence(), old.outcome()));
     }
-    hash.add(after);
+    after.addTo(hash);
     if (sequence > after.forgottenUpTo()) {
-      hash.add(client, request);
+      hash.addRequest(client, request.sequence(), request.outcome());
     }
   }
 
@@ -229,10 +236,13 @@ final class ClientTable {
     if (clients.putIfAbsent(client.client(), packed) != null) {
       throw new IllegalArgumentException("the same client was added twice");
     }
-    bytes += MemoryEstimate.of(packed);
+    bytes += packed.memoryBytes();
     shares.add(packed);
-    hash.add(packed);
-    client.requests().forEach(request -> hash.add(client.client(), request));
+    packed.addTo(hash);
+    client
+        .requests()
+        .forEach(
+            request -> hash.addRequest(client.client(), request.sequence(), request.outcome()));
   }
 
   /**

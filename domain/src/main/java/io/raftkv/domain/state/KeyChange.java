@@ -28,7 +28,7 @@ public record KeyChange(
     }
     // Clients have never seen the version that marks the end of a lease during a move.
     VersionedValue leased =
-        previous.deadlineMillis() == TransferApplier.LAPSED_MILLIS ? previous.previous() : null;
+        previous.deadlineMillis() == VersionedValue.LEASE_ENDED_MILLIS ? previous.previous() : null;
     return leased != null && leased.lease() != Command.NO_LEASE ? leased : previous;
   }
 

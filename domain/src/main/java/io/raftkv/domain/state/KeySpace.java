@@ -32,7 +32,7 @@ public final class KeySpace {
   private final VersionTree newest = new VersionTree();
   private final ArrayDeque<Superseded> history = new ArrayDeque<>();
   private final Supplier<Retention> limits;
-  private final Set<StateImage> images = ConcurrentHashMap.newKeySet();
+  private final Set<Image> images = ConcurrentHashMap.newKeySet();
   private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
   private long historyBytes;
   private volatile long publishedHistoryBytes;
@@ -175,12 +175,20 @@ public final class KeySpace {
     }
   }
 
+  /** A reader of all keys at one revision, for which the key space keeps old versions. */
+  interface Image {
+    long revision();
+
+    /** Returns whether the image becomes void because a transfer replaces the key's versions. */
+    boolean spoil(Key key, VersionedValue next);
+  }
+
   /** Keeps the history that the image needs until the image is released. Apply thread only. */
-  void retain(StateImage image) {
+  void retain(Image image) {
     images.add(image);
   }
 
-  void release(StateImage image) {
+  void release(Image image) {
     images.remove(image);
   }
 
@@ -265,8 +273,8 @@ public final class KeySpace {
       pins.clear();
     }
     long keptFrom = publishedRevision;
-    for (StateImage image : images) {
-      keptFrom = Math.min(keptFrom, image.view().revision());
+    for (Image image : images) {
+      keptFrom = Math.min(keptFrom, image.revision());
     }
     for (Pin pin : pins) {
       keptFrom = Math.min(keptFrom, pin.from);

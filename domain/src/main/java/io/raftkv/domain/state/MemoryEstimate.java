@@ -56,8 +56,8 @@ public final class MemoryEstimate {
         : Math.ceilDiv(array, REGION_BYTES) * REGION_BYTES;
   }
 
-  static long of(PackedSession client) {
-    return CLIENT_OVERHEAD_BYTES + (long) client.client().length() + client.size();
+  static long ofSession(String client, int packedBytes) {
+    return CLIENT_OVERHEAD_BYTES + (long) client.length() + packedBytes;
   }
 
   static long of(Key key, VersionedValue versioned) {

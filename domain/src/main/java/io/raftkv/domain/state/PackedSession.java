@@ -166,4 +166,17 @@ final class PackedSession {
       default -> 1;
     };
   }
+
+  long memoryBytes() {
+    return MemoryEstimate.ofSession(client(), size());
+  }
+
+  /** Adds the client's own data to the hash, without its requests. */
+  void addTo(StateHash hash) {
+    hash.addClient(client(), lastSeenMillis(), forgottenUpTo());
+  }
+
+  void removeFrom(StateHash hash) {
+    hash.removeClient(client(), lastSeenMillis(), forgottenUpTo());
+  }
 }

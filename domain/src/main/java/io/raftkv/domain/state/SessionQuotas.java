@@ -29,7 +29,7 @@ final class SessionQuotas {
     if (user != null) {
       ofUsers.merge(
           user,
-          new Share(sign, sign * MemoryEstimate.of(client)),
+          new Share(sign, sign * client.memoryBytes()),
           (before, more) -> before.clients() + more.clients() == 0 ? null : before.plus(more));
     }
   }

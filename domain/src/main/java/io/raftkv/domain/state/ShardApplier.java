@@ -106,7 +106,7 @@ final class ShardApplier {
   /** Removes the keys whose lease has ended on their way here, before anybody can read them. */
   private void removeLapsed() {
     List<Command.ExpiredKey> lapsed =
-        keys.deadlines().due(TransferApplier.LAPSED_MILLIS, Integer.MAX_VALUE);
+        keys.deadlines().due(VersionedValue.LEASE_ENDED_MILLIS, Integer.MAX_VALUE);
     if (territory.keepsLapsed() && !lapsed.isEmpty()) {
       var _ = keys.expire(new Command.Expire(lapsed));
     }

@@ -112,24 +112,24 @@ final class StateHash implements AuthStateListener {
   }
 
   /** Adds the client's own data, without its requests. */
-  void add(PackedSession client) {
-    digest(client);
+  void addClient(String client, long lastSeenMillis, long forgottenUpTo) {
+    digest(client, lastSeenMillis, forgottenUpTo);
     addDigest();
   }
 
-  void remove(PackedSession client) {
-    digest(client);
+  void removeClient(String client, long lastSeenMillis, long forgottenUpTo) {
+    digest(client, lastSeenMillis, forgottenUpTo);
     subtractDigest();
   }
 
   /** Adds a remembered request of the client. */
-  void add(String client, ClientSession.Completed request) {
-    digest(client, request);
+  void addRequest(String client, long sequence, Outcome outcome) {
+    digest(client, sequence, outcome);
     addDigest();
   }
 
-  void remove(String client, ClientSession.Completed request) {
-    digest(client, request);
+  void removeRequest(String client, long sequence, Outcome outcome) {
+    digest(client, sequence, outcome);
     subtractDigest();
   }
 
@@ -191,17 +191,16 @@ final class StateHash implements AuthStateListener {
     end();
   }
 
-  private void digest(PackedSession client) {
-    begin(FIXED_BYTES + client.client().length());
+  private void digest(String client, long lastSeenMillis, long forgottenUpTo) {
+    begin(FIXED_BYTES + client.length());
     head.putInt(CLIENT);
-    put(client.client());
-    head.putLong(client.lastSeenMillis()).putLong(client.forgottenUpTo());
+    put(client);
+    head.putLong(lastSeenMillis).putLong(forgottenUpTo);
     sha256.update(head.array(), 0, head.position());
     end();
   }
 
-  private void digest(String client, ClientSession.Completed request) {
-    Outcome outcome = request.outcome();
+  private void digest(String client, long sequence, Outcome outcome) {
     int repeated =
         switch (outcome) {
           case Outcome.BatchApplied batch -> Long.BYTES * batch.versions().size();
@@ -213,7 +212,7 @@ final class StateHash implements AuthStateListener {
     begin(FIXED_BYTES + client.length() + repeated);
     head.putInt(REQUEST);
     put(client);
-    head.putLong(request.sequence());
+    head.putLong(sequence);
     switch (outcome) {
       case Outcome.Written(long revision, long version) -> fields(1, revision, version);
       case Outcome.Deleted(long revision, boolean existed) -> fields(2, revision, existed ? 1 : 0);

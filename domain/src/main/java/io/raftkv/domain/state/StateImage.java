@@ -1,5 +1,6 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.DomainOnly;
 import io.raftkv.domain.access.AuthEntry;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -15,7 +16,7 @@ import java.util.function.Predicate;
  * more memory than {@link Retention#imageBytes}, the image {@linkplain #isVoid becomes void}. An
  * image is created on the apply thread, read by any one thread and closed by any.
  */
-public final class StateImage implements StateSource, OwnedKeys {
+public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image {
   private final KeySpace keySpace;
   private final AppliedState view;
   private final List<Lease> leases;
@@ -75,8 +76,9 @@ public final class StateImage implements StateSource, OwnedKeys {
     return this;
   }
 
-  /** Notes that a move replaces the versions of a key, and returns whether the image is void. */
-  boolean spoil(Key key, VersionedValue next) {
+  @Override
+  @DomainOnly
+  public boolean spoil(Key key, VersionedValue next) {
     boolean keepsPast = next.previous() != null && next.modRevision() > view.revision();
     if (!onlyHeld || (!keepsPast && held().contains(key))) {
       spoiled = true;

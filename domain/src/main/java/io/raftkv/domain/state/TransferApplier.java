@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * no revision. Apply thread only.
  */
 final class TransferApplier {
-  /** The deadline of a key whose lease has ended while the group did not serve the key. */
-  static final long LAPSED_MILLIS = 1;
 
   private final KeySpace keySpace;
   private final ChangeHistory history;
@@ -77,7 +75,7 @@ final class TransferApplier {
         leased.version(),
         leased.createRevision(),
         Math.max(revision, leased.modRevision()),
-        LAPSED_MILLIS,
+        VersionedValue.LEASE_ENDED_MILLIS,
         Command.NO_LEASE,
         // A revision that this group has not reached would keep all later history from being
         // dropped.

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * cut to drop history. A reader that already holds an older version can continue to read it.
  */
 public sealed class VersionedValue {
+  /** The deadline of a key whose lease has ended while the group did not serve the key. */
+  static final long LEASE_ENDED_MILLIS = 1;
+
   private final @Nullable Value value;
   private final long version;
   private final long createRevision;
