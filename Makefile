@@ -15,7 +15,7 @@ FAULTS ?=
 CHAOS = ChaosIT
 
 .PHONY: build run test test-rest test-integration test-chaos soak bench bench-quick bench-cluster bench-cluster-quick \
-	test-chaos-shards test-operator test-recipes bench-shards bench-shards-quick bench-encryption \
+	test-chaos-shards test-operator test-recipes test-upgrade bench-shards bench-shards-quick bench-encryption \
 	bench-grpc bench-grpc-quick bench-etcd bench-etcd-quick test-coverage \
 	certs raft-cluster raft-cluster-stop docker-up docker-down dist packages lint verify fix clean
 
@@ -46,6 +46,10 @@ test-operator:      ## run all scenarios of the Kubernetes operator against a re
 test-recipes:       ## run the recipes of the manual that need no Kubernetes, also the long ones; see docs/hacking.md
 	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test='*RecipesIT' \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+test-upgrade:       ## build an earlier commit, and upgrade its cluster with shards under load: FROM=commit
+	$(MVN) -q verify -pl architecture-tests/system -am -Dtest=none -Dit.test=UpgradeIT \
+	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \
+	  $(if $(FROM),-Draftkv.upgrade.from=$(FROM))
 soak:               ## test random power losses and kills for longer; a failure prints its seed
 	$(MVN) -q verify -pl adapters-storage,architecture-tests/system -am -Dtest=PowerLossTest -Dit.test=KillLoopIT \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false \

@@ -71,8 +71,8 @@
             <junit.jupiter.execution.parallel.config.strategy>fixed</junit.jupiter.execution.parallel.config.strategy>
             <junit.jupiter.execution.parallel.config.fixed.parallelism>2</junit.jupiter.execution.parallel.config.fixed.parallelism>
           </systemPropertyVariables>
-          <!-- These take some minutes. make test-recipes runs them. -->
-          <excludes><exclude>**/LongRecipesIT.java</exclude><exclude>**/PatroniRecipesIT.java</exclude></excludes>
+          <!-- These take some minutes. make test-recipes and make test-upgrade run them. -->
+          <excludes><exclude>**/LongRecipesIT.java</exclude><exclude>**/PatroniRecipesIT.java</exclude><exclude>**/UpgradeIT.java</exclude></excludes>
         </configuration>
       </plugin>
     </plugins>

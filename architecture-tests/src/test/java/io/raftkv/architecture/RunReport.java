@@ -34,6 +34,7 @@ final class RunReport {
   private static final Set<String> SCENARIOS =
       Set.of("KubernetesRecipesIT", "OperatorRecoveryIT", "OperatorScenariosIT");
   private static final Set<String> RECIPES = Set.of("LongRecipesIT", "PatroniRecipesIT");
+  private static final String UPGRADE = "UpgradeIT";
   private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
   private static final int SLOWEST = 20;
   private static final int LINE_CHARS_MAX = 120;
@@ -83,18 +84,20 @@ final class RunReport {
     }
     if (complete && !report.isComplete()) {
       System.out.println(
-          "This run may leave out only the operator's scenarios and the long recipes.");
+          "This run may leave out only the operator's scenarios, the long recipes and the upgrade.");
       System.exit(1);
     }
   }
 
-  /** Returns whether every test ran, except the operator's long scenarios and the long recipes. */
+  /**
+   * Returns whether every test ran, except those that have a target of their own in the Makefile.
+   */
   boolean isComplete() {
     return skippedByReason.isEmpty()
         && expected.stream()
             .filter(c -> !ran.contains(c))
             .map(RunReport::simple)
-            .allMatch(c -> SCENARIOS.contains(c) || RECIPES.contains(c));
+            .allMatch(c -> SCENARIOS.contains(c) || RECIPES.contains(c) || c.equals(UPGRADE));
   }
 
   /** Returns the lines that name each reason, and the tests that it kept from running. */
@@ -133,6 +136,9 @@ final class RunReport {
     }
     if (RECIPES.contains(name)) {
       return "The manual's long recipes take some minutes; `make test-recipes` runs them.";
+    }
+    if (name.equals(UPGRADE)) {
+      return "The upgrade builds an earlier commit from git; `make test-upgrade` runs it.";
     }
     return belongsToVerify(name)
         ? "These were not chosen or not reached; `mvn verify` runs them."

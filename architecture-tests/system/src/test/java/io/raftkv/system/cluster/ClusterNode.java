@@ -56,6 +56,7 @@ final class ClusterNode implements AutoCloseable {
   private volatile @Nullable InProcessNode local;
   private volatile boolean paused;
   private int etcdPort;
+  private Path distribution = Distribution.FOLDER;
 
   ClusterNode(
       String name,
@@ -99,6 +100,11 @@ final class ClusterNode implements AutoCloseable {
     etcdPort = LoopbackPort.next();
   }
 
+  /** Makes the node run the distribution in this folder from its next start on. */
+  void install(Path newDistribution) {
+    distribution = newDistribution;
+  }
+
   /** Returns the address for clients of etcd, {@code host:port}. */
   String etcdAddress() {
     return place.host() + ":" + etcdPort;
@@ -126,7 +132,8 @@ final class ClusterNode implements AutoCloseable {
       local = InProcessServer.node(command);
       return;
     }
-    command.addAll(0, Distribution.server("-Xmx256m")); // three nodes share a machine
+    command.addAll(
+        0, Distribution.serverOf(distribution, "-Xmx256m")); // three nodes share a machine
     command.addAll(0, place.prefix());
     note("start " + String.join(" ", command));
     ProcessBuilder builder =

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  */
 public final class Distribution {
   /** The distribution's folder. */
-  static final Path FOLDER = find();
+  public static final Path FOLDER = find(Path.of("../.."));
 
   private static final Path LIB = FOLDER.resolve("lib");
 
@@ -44,17 +44,23 @@ public final class Distribution {
    * recording, which is the name of an open file.
    */
   public static List<String> server(String... jvm) {
+    return serverOf(FOLDER, jvm);
+  }
+
+  /** Returns the same command for the distribution in another folder. */
+  public static List<String> serverOf(Path folder, String... jvm) {
+    Path lib = folder.resolve("lib");
     List<String> command =
-        new ArrayList<>(List.of("/bin/sh", "-c", "exec \"$@\" 7<\"$0\"", LIB.toString()));
+        new ArrayList<>(List.of("/bin/sh", "-c", "exec \"$@\" 7<\"$0\"", lib.toString()));
     command.addAll(JAVA);
     command.add("--sun-misc-unsafe-memory-access=allow");
     command.add("--enable-native-access=org.apache.ratis,io.grpc.netty.shaded");
     command.addAll(List.of(jvm));
-    if (Files.exists(LIB.resolve("raftkv.aot"))) {
-      command.add("-XX:AOTCache=" + LIB.resolve("raftkv.aot"));
+    if (Files.exists(lib.resolve("raftkv.aot"))) {
+      command.add("-XX:AOTCache=" + lib.resolve("raftkv.aot"));
     }
     String modules =
-        Files.isDirectory(Path.of("/proc/self/fd")) ? "/proc/self/fd/7" : LIB.toString();
+        Files.isDirectory(Path.of("/proc/self/fd")) ? "/proc/self/fd/7" : lib.toString();
     command.addAll(List.of("-p", modules, "-m", "io.raftkv.bootstrap/io.raftkv.bootstrap.Main"));
     return command;
   }
@@ -75,9 +81,10 @@ public final class Distribution {
     return new ArrayList<>(List.of("/usr/bin/env", home, FOLDER.resolve("bin/kvcli").toString()));
   }
 
-  private static Path find() {
-    try (Stream<Path> folders =
-        Files.list(Path.of("../../bootstrap/target/dist").toAbsolutePath().normalize())) {
+  /** Returns the folder of the distribution that was built in a tree of sources. */
+  public static Path find(Path sources) {
+    Path parent = sources.resolve("bootstrap/target/dist").toAbsolutePath().normalize();
+    try (Stream<Path> folders = Files.list(parent)) {
       return folders.filter(Files::isDirectory).findFirst().orElseThrow();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
