@@ -38,7 +38,8 @@
             <configuration>
               <compilerArgs combine.children="append">
                 <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.grpc,ALL-UNNAMED</arg>
-                <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.grpc,ALL-UNNAMED</arg>
+                <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.log=io.raftkv.adapters.grpc,ALL-UNNAMED</arg>
+                <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.store=io.raftkv.adapters.grpc,ALL-UNNAMED</arg>
                 <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.grpc,ALL-UNNAMED</arg>
               </compilerArgs>
             </configuration>
@@ -49,7 +50,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>@{coverage.jvm} ${brief.jvm} --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.grpc,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.grpc,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.grpc,ALL-UNNAMED</argLine>
+          <argLine>@{coverage.jvm} ${brief.jvm} --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.grpc,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.log=io.raftkv.adapters.grpc,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.store=io.raftkv.adapters.grpc,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.grpc,ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
     </plugins>

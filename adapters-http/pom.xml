@@ -35,7 +35,8 @@
                 <!-- The tests' common classes are public for tests in other packages. No module sees them. -->
                 <arg>-Xlint:-exports,-missing-explicit-ctor</arg>
                 <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.http,ALL-UNNAMED</arg>
-                <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.http,ALL-UNNAMED</arg>
+                <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.log=io.raftkv.adapters.http,ALL-UNNAMED</arg>
+                <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.store=io.raftkv.adapters.http,ALL-UNNAMED</arg>
                 <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.http,ALL-UNNAMED</arg>
               </compilerArgs>
             </configuration>
@@ -46,7 +47,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>@{coverage.jvm} ${brief.jvm} --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.http,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.http,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.http,ALL-UNNAMED</argLine>
+          <argLine>@{coverage.jvm} ${brief.jvm} --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.http,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.log=io.raftkv.adapters.http,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.store=io.raftkv.adapters.http,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.http,ALL-UNNAMED</argLine>
           <!--
             Tests run one after the other, except that tests which wait for slow clients run at the same time as
             another test.

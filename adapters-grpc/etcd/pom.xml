@@ -34,7 +34,8 @@
                 <arg>--add-modules</arg><arg>java.net.http</arg>
                 <arg>--add-reads</arg><arg>io.raftkv.adapters.grpc.etcd=java.net.http</arg>
                 <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED</arg>
-                <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED</arg>
+                <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.log=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED</arg>
+                <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.store=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED</arg>
                 <arg>--add-exports</arg><arg>io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED</arg>
               </compilerArgs>
             </configuration>
@@ -45,7 +46,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>@{coverage.jvm} ${brief.jvm} --add-modules java.net.http --add-reads io.raftkv.adapters.grpc.etcd=java.net.http --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.service=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED</argLine>
+          <argLine>@{coverage.jvm} ${brief.jvm} --add-modules java.net.http --add-reads io.raftkv.adapters.grpc.etcd=java.net.http --add-exports io.raftkv.application/io.raftkv.application.access=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.log=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.store=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED --add-exports io.raftkv.application/io.raftkv.application.watch=io.raftkv.adapters.grpc.etcd,ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -11,4 +11,5 @@ module io.raftkv.adapters.grpc {
   requires proto.google.common.protos;
 
   exports io.raftkv.adapters.grpc;
+  exports io.raftkv.adapters.grpc.server;
 }

@@ -7,6 +7,8 @@ module io.raftkv.adapters.raft {
   requires static transitive org.jspecify;
 
   exports io.raftkv.adapters.raft;
+  exports io.raftkv.adapters.raft.network;
+  exports io.raftkv.adapters.raft.options;
 
   provides org.apache.ratis.metrics.MetricRegistries with
       io.raftkv.adapters.raft.replica.RatisMeasurements;

@@ -14,5 +14,7 @@ module io.raftkv.adapters.storage {
   exports io.raftkv.adapters.storage.keyring;
   exports io.raftkv.adapters.storage.member;
   exports io.raftkv.adapters.storage.offline;
+  exports io.raftkv.adapters.storage.offline.inspect;
+  exports io.raftkv.adapters.storage.offline.restore;
   exports io.raftkv.adapters.storage.wal;
 }

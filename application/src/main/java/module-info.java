@@ -9,21 +9,29 @@ module io.raftkv.application {
   requires static transitive org.jspecify;
 
   exports io.raftkv.application.api;
-  exports io.raftkv.application.edge;
+  exports io.raftkv.application.api.admin;
+  exports io.raftkv.application.api.auth;
+  exports io.raftkv.application.api.kv;
+  exports io.raftkv.application.api.lock;
+  exports io.raftkv.application.api.watch;
+  exports io.raftkv.application.budget;
+  exports io.raftkv.application.admission;
+  exports io.raftkv.application.folder;
+  exports io.raftkv.application.syntax;
   exports io.raftkv.application.port;
+  exports io.raftkv.application.port.auth;
+  exports io.raftkv.application.port.backup;
+  exports io.raftkv.application.port.log;
   exports io.raftkv.application.problem;
   exports io.raftkv.application.trace;
-  exports io.raftkv.application.visit;
-
-  // Shared by some APIs only.
-  exports io.raftkv.application.duration to
-      io.raftkv.adapters.http,
-      io.raftkv.bootstrap,
-      io.raftkv.bootstrap.config,
-      io.raftkv.bootstrap.tools;
+  exports io.raftkv.application.shard.rpc;
 
   // The use cases, for the modules that assemble them.
   exports io.raftkv.application.access to
+      io.raftkv.benchmarks,
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.account to
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
       io.raftkv.testkit;
@@ -40,13 +48,44 @@ module io.raftkv.application {
       io.raftkv.bootstrap.tools;
   exports io.raftkv.application.lock to
       io.raftkv.testkit;
-  exports io.raftkv.application.rooted to
+  exports io.raftkv.application.namespace to
       io.raftkv.testkit;
-  exports io.raftkv.application.service to
+  exports io.raftkv.application.lease to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.log to
+      io.raftkv.benchmarks,
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.standalone to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.store to
       io.raftkv.benchmarks,
       io.raftkv.bootstrap,
       io.raftkv.testkit;
   exports io.raftkv.application.shard to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.shard.backup to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.shard.control to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.shard.placement to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.shard.routing to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.shard.transfer to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.shard.txn to
+      io.raftkv.bootstrap,
+      io.raftkv.testkit;
+  exports io.raftkv.application.shard.watch to
       io.raftkv.bootstrap,
       io.raftkv.testkit;
   exports io.raftkv.application.shard.host to

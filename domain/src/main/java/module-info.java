@@ -12,5 +12,11 @@ module io.raftkv.domain {
   exports io.raftkv.domain.command;
   exports io.raftkv.domain.key;
   exports io.raftkv.domain.shard;
+  exports io.raftkv.domain.dedup;
+  exports io.raftkv.domain.hash;
+  exports io.raftkv.domain.lease;
+  exports io.raftkv.domain.mvcc;
+  exports io.raftkv.domain.ownership;
+  exports io.raftkv.domain.snapshot;
   exports io.raftkv.domain.state;
 }

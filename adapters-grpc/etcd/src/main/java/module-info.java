@@ -10,4 +10,5 @@ module io.raftkv.adapters.grpc.etcd {
   requires io.grpc.netty.shaded;
 
   exports io.raftkv.adapters.grpc.etcd;
+  exports io.raftkv.adapters.grpc.etcd.options;
 }

@@ -17,6 +17,6 @@ module io.raftkv.bootstrap.config {
   requires static transitive org.jspecify;
 
   exports io.raftkv.bootstrap.config;
-  exports io.raftkv.bootstrap.fault;
+  exports io.raftkv.bootstrap.problem;
   exports io.raftkv.bootstrap.tls;
 }

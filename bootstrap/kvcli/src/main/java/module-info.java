@@ -14,6 +14,25 @@ module io.raftkv.client.cli {
   requires org.jline.reader;
   requires org.jline.terminal;
 
+  // picocli reads and sets the fields of commands.
   opens io.raftkv.client.cli to
-      info.picocli; // sets the fields of commands
+      info.picocli;
+  opens io.raftkv.client.cli.command.admin to
+      info.picocli;
+  opens io.raftkv.client.cli.command.auth to
+      info.picocli;
+  opens io.raftkv.client.cli.command.bench to
+      info.picocli;
+  opens io.raftkv.client.cli.command.data to
+      info.picocli;
+  opens io.raftkv.client.cli.command.kv to
+      info.picocli;
+  opens io.raftkv.client.cli.command.lock to
+      info.picocli;
+  opens io.raftkv.client.cli.context to
+      info.picocli;
+  opens io.raftkv.client.cli.migrate.etcd to
+      info.picocli;
+  opens io.raftkv.client.cli.shell to
+      info.picocli;
 }

@@ -13,7 +13,17 @@ module io.raftkv.bootstrap.tools {
   requires static transitive org.jspecify;
 
   exports io.raftkv.bootstrap.tools;
+  exports io.raftkv.bootstrap.tools.server;
 
+  // picocli reads and sets the fields of commands.
   opens io.raftkv.bootstrap.tools to
-      info.picocli; // which sets the fields of commands
+      info.picocli;
+  opens io.raftkv.bootstrap.tools.backup to
+      info.picocli;
+  opens io.raftkv.bootstrap.tools.context to
+      info.picocli;
+  opens io.raftkv.bootstrap.tools.dump to
+      info.picocli;
+  opens io.raftkv.bootstrap.tools.folder to
+      info.picocli;
 }

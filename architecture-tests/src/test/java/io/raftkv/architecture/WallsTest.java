@@ -32,7 +32,7 @@ final class WallsTest {
     for (String part :
         List.of(
             "domain.state",
-            "application.service",
+            "application.store",
             "adapters.storage.wal",
             "adapters.http",
             "bootstrap.node",
@@ -256,9 +256,9 @@ final class WallsTest {
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.keys.ServiceCall")
         .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.grpc.ServerSockets")
+        .doNotHaveFullyQualifiedName("io.raftkv.adapters.grpc.server.ServerSockets")
         .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.adapters.raft.RaftThreads")
+        .doNotHaveFullyQualifiedName("io.raftkv.adapters.raft.group.RaftThreads")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.adapters.raft.replica.ServerShutdown")
         .and()
@@ -274,19 +274,20 @@ final class WallsTest {
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.client.testing.FakeRaftKv")
         .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.LeaseKeepAlive")
+        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.command.lock.LeaseKeepAlive")
         .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.LockSession")
+        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.command.lock.LockSession")
         .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.CopiedLeases")
+        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.migrate.CopiedLeases")
         .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.RaftKvChanges")
+        .doNotHaveFullyQualifiedName("io.raftkv.client.cli.migrate.raftkv.RaftKvChanges")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.access.BcryptPasswords")
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.Main")
         .and()
-        .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.tools.DrillCommand") // a shutdown hook
+        .doNotHaveFullyQualifiedName(
+            "io.raftkv.bootstrap.tools.backup.DrillCommand") // a shutdown hook
         .and()
         .resideOutsideOfPackages(
             "io.raftkv.testkit..", // the suites stop their threads
@@ -313,7 +314,7 @@ final class WallsTest {
         .and()
         .doNotHaveFullyQualifiedName("io.raftkv.bootstrap.tools.Tools") // runs for bin/raftkv
         .and()
-        .resideOutsideOfPackage("io.raftkv.client.cli")
+        .resideOutsideOfPackage("io.raftkv.client.cli..")
         .should(GeneralCodingRules.ACCESS_STANDARD_STREAMS)
         .check(CLASSES);
     GeneralCodingRules.NO_CLASSES_SHOULD_USE_JAVA_UTIL_LOGGING.check(CLASSES);

@@ -1,12 +1,12 @@
 package io.raftkv.bootstrap;
 
-import io.raftkv.application.api.Credentials;
+import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.logging.LogSetup;
 import io.raftkv.bootstrap.node.Node;
-import io.raftkv.bootstrap.node.NodeComponent;
 import io.raftkv.bootstrap.tools.Tools;
+import io.raftkv.bootstrap.wiring.NodeComponent;
 
 /** The entry point of the offline tools, which {@code bin/raftkv} starts. */
 public final class ToolsMain {

@@ -1,8 +1,8 @@
 package io.raftkv.bootstrap;
 
 import io.raftkv.bootstrap.logging.LogSetup;
-import io.raftkv.bootstrap.node.StartListener;
-import io.raftkv.bootstrap.node.StartupErrors;
+import io.raftkv.bootstrap.startup.StartListener;
+import io.raftkv.bootstrap.startup.StartupErrors;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

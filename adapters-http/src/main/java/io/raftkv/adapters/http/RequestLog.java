@@ -4,7 +4,7 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.call.Route;
 import io.raftkv.adapters.http.call.Routes;
 import io.raftkv.adapters.http.message.RequestBody;
-import io.raftkv.application.edge.SlowRequests;
+import io.raftkv.application.admission.SlowRequests;
 import io.raftkv.application.trace.RequestTrace;
 import io.undertow.server.HttpServerExchange;
 import java.net.InetSocketAddress;

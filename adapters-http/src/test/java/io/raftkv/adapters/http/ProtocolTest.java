@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.AppendReply;
+import io.raftkv.application.api.admin.NodeStatus;
+import io.raftkv.application.port.log.AppendReply;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;

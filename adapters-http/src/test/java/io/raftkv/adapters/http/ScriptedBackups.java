@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http;
 
-import io.raftkv.application.api.Backups;
+import io.raftkv.application.api.admin.Backups;
 import java.util.concurrent.CompletableFuture;
 
 /** Backups whose state the test sets. */

@@ -1,11 +1,19 @@
 package io.raftkv.adapters.raft;
 
+import io.raftkv.adapters.raft.gossip.ClusterClock;
+import io.raftkv.adapters.raft.gossip.DivergenceDetector;
+import io.raftkv.adapters.raft.gossip.PeerStatusTable;
+import io.raftkv.adapters.raft.gossip.StatusGossip;
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.JoinState;
+import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
-import io.raftkv.adapters.raft.peer.PeerStatus;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.Replication.Participation;
+import io.raftkv.application.port.log.Replication.Participation;
 
 /** Tells how this node takes part in a group, for its health. Safe for any thread. */
 final class ParticipationView {

@@ -1,17 +1,21 @@
 package io.raftkv.adapters.raft;
 
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.RaftThreads;
+import io.raftkv.adapters.raft.group.ServingState;
 import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.options.RaftObserver;
 import io.raftkv.adapters.raft.peer.PeerCalls;
-import io.raftkv.adapters.raft.peer.PeerMessage;
-import io.raftkv.adapters.raft.peer.PeerUnreachableException;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.adapters.raft.replica.Submitted;
+import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.adapters.raft.support.Futures;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.command.CommandBatch;
 import java.nio.ByteBuffer;

@@ -1,8 +1,12 @@
 package io.raftkv.adapters.raft;
 
+import io.raftkv.adapters.raft.gossip.PeerStatusTable;
+import io.raftkv.adapters.raft.group.CurrentReplica;
 import io.raftkv.adapters.raft.log.LogSize;
 import io.raftkv.adapters.raft.member.LocalIdentity;
-import io.raftkv.adapters.raft.peer.PeerStatus;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.options.RaftObserver;
+import io.raftkv.adapters.raft.options.RaftOptions;
 import io.raftkv.adapters.raft.replica.Replica;
 import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import java.io.IOException;

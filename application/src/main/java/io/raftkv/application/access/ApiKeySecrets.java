@@ -1,6 +1,6 @@
 package io.raftkv.application.access;
 
-import io.raftkv.application.api.Credentials;
+import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.domain.access.KeyDigest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -9,13 +9,13 @@ import java.security.SecureRandom;
 import java.util.Base64;
 
 /** Creates and hashes the texts of API keys. The creator of a key sees its text only once. */
-final class ApiKeySecrets {
+public final class ApiKeySecrets {
   private static final int RANDOM_BYTES = 32;
 
   private ApiKeySecrets() {}
 
   /** Returns a new text that nobody can guess. */
-  static String fresh(SecureRandom random) {
+  public static String fresh(SecureRandom random) {
     byte[] bytes = new byte[RANDOM_BYTES];
     random.nextBytes(bytes);
     return Credentials.API_KEY_START
@@ -23,7 +23,7 @@ final class ApiKeySecrets {
   }
 
   /** Returns whether {@link #fresh} could have returned the text. */
-  static boolean hasForm(String text) {
+  public static boolean hasForm(String text) {
     return text.matches(Credentials.API_KEY_START + "[A-Za-z0-9_-]{43}");
   }
 
@@ -31,7 +31,7 @@ final class ApiKeySecrets {
    * Returns the hash that is stored in place of the text. A plain hash is enough: a text from
    * {@link #fresh} has 256 random bits, so nobody can find it by trying.
    */
-  static KeyDigest digest(String text) {
+  public static KeyDigest digest(String text) {
     try {
       return KeyDigest.wrap(
           MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));

@@ -1,6 +1,6 @@
 package io.raftkv.application.access;
 
-import io.raftkv.application.service.GroupCommit;
+import io.raftkv.application.log.GroupCommit;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.ApiKey;
 import io.raftkv.domain.access.AuthState;
@@ -46,7 +46,7 @@ public final class ApiKeyUsage {
   }
 
   /** Returns when the key was last used, as far as this node knows; 0 if never. */
-  long lastUsedMillis(ApiKey key) {
+  public long lastUsedMillis(ApiKey key) {
     return Math.max(key.lastUsedMillis(), noted.getOrDefault(key.id(), 0L));
   }
 

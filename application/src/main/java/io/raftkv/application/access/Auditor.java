@@ -2,35 +2,35 @@ package io.raftkv.application.access;
 
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
-import io.raftkv.application.port.AuditEvent;
-import io.raftkv.application.port.AuditEvent.Verdict;
-import io.raftkv.application.port.AuditLog;
+import io.raftkv.application.port.auth.AuditEvent;
+import io.raftkv.application.port.auth.AuditEvent.Verdict;
+import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.domain.access.Credential;
 import io.raftkv.domain.access.Principal;
 import java.util.Locale;
 import java.util.UUID;
 
 /** Records the actions of callers in the audit log. Thread-safe. */
-final class Auditor {
+public final class Auditor {
   private final AuditLog log;
 
-  Auditor(AuditLog log) {
+  public Auditor(AuditLog log) {
     this.log = log;
   }
 
-  void allowed(Caller caller, String action, String object) {
+  public void allowed(Caller caller, String action, String object) {
     record(caller, action, object, Verdict.ALLOWED, "");
   }
 
-  void denied(Caller caller, String action, String object, Enum<?> why) {
+  public void denied(Caller caller, String action, String object, Enum<?> why) {
     record(caller, action, object, Verdict.DENIED, word(why));
   }
 
-  void denied(Caller caller, String action, String object, String why) {
+  public void denied(Caller caller, String action, String object, String why) {
     record(caller, action, object, Verdict.DENIED, why);
   }
 
-  void failed(Caller caller, String action, String object, Enum<?> why) {
+  public void failed(Caller caller, String action, String object, Enum<?> why) {
     record(caller, action, object, Verdict.FAILED, word(why));
   }
 
@@ -49,7 +49,7 @@ final class Auditor {
   }
 
   /** Records an action of a client. The name and the kind of credential are empty if unknown. */
-  void record(
+  public void record(
       String who,
       String credential,
       Origin origin,
@@ -70,7 +70,7 @@ final class Auditor {
     };
   }
 
-  static String word(Enum<?> constant) {
+  public static String word(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -1,7 +1,7 @@
 package io.raftkv.application.access;
 
-import io.raftkv.application.api.Credentials;
-import io.raftkv.application.port.Tokens;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.port.auth.Tokens;
 import io.raftkv.application.problem.DenialMessages;
 import io.raftkv.domain.access.Actor;
 import io.raftkv.domain.access.ApiKey;

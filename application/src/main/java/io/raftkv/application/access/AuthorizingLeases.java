@@ -1,10 +1,10 @@
 package io.raftkv.application.access;
 
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.LeaseReply;
-import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.LeaseReply;
+import io.raftkv.application.api.kv.Leases;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;

@@ -1,12 +1,12 @@
 package io.raftkv.application.access;
 
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.LockReply;
-import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.lock.LockReply;
+import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.lock.KeyLocks;
-import io.raftkv.application.rooted.Namespace;
+import io.raftkv.application.namespace.Namespace;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
 import io.raftkv.domain.access.Denial;

@@ -13,17 +13,17 @@ import java.util.function.Supplier;
  * Judges callers who were admitted earlier, by the directory that this node has applied now.
  * Thread-safe.
  */
-final class CallerRevalidator {
+public final class CallerRevalidator {
   private final Supplier<AuthState> directory;
   private final InstantSource clock;
 
-  CallerRevalidator(Supplier<AuthState> directory, InstantSource clock) {
+  public CallerRevalidator(Supplier<AuthState> directory, InstantSource clock) {
     this.directory = directory;
     this.clock = clock;
   }
 
   /** A caller as the directory knows it now. */
-  sealed interface Refreshed {
+  public sealed interface Refreshed {
     /** The caller is still known, perhaps with another role or scope. */
     record Valid(Caller caller) implements Refreshed {}
 
@@ -44,7 +44,7 @@ final class CallerRevalidator {
   }
 
   /** Judges the caller anew. */
-  Refreshed refreshed(Caller caller) {
+  public Refreshed refreshed(Caller caller) {
     AuthState now = directory.get();
     long revision = now.revision(); // read first: a concurrent change is judged again
     return switch (caller) {

@@ -1,11 +1,11 @@
 package io.raftkv.application.access;
 
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.ResumeToken;
-import io.raftkv.application.api.Watch;
-import io.raftkv.application.api.WatchQuery;
-import io.raftkv.application.api.WatchSignal;
-import io.raftkv.application.api.Watcher;
+import io.raftkv.application.api.watch.ResumeToken;
+import io.raftkv.application.api.watch.Watch;
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.access.Denial;

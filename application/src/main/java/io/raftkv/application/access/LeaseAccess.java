@@ -1,14 +1,14 @@
 package io.raftkv.application.access;
 
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.LeaseReply;
-import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.rooted.Namespace;
+import io.raftkv.application.api.kv.LeaseReply;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.namespace.Namespace;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.key.KeyRanges;
-import io.raftkv.domain.state.Lease;
+import io.raftkv.domain.lease.Lease;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.raftkv.application.access;
 
-import io.raftkv.application.api.OrderedTransaction;
-import io.raftkv.application.api.Transaction;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.Transaction;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.TxnTree;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.raftkv.application.access;
 
-import io.raftkv.application.api.AccessControl;
-import io.raftkv.application.api.AuthReply;
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.Credentials;
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.Origin;
-import io.raftkv.application.api.Watches;
+import io.raftkv.application.api.auth.AccessControl;
+import io.raftkv.application.api.auth.AuthReply;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.lock.Locks;
+import io.raftkv.application.api.watch.Watches;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
 import java.nio.charset.StandardCharsets;

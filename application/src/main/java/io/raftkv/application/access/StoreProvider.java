@@ -1,7 +1,7 @@
 package io.raftkv.application.access;
 
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.domain.shard.ShardMap;
 import java.util.function.Supplier;
 

@@ -5,10 +5,10 @@ import io.raftkv.domain.access.ApiKey;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.MemoryEstimate;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardMap;
-import io.raftkv.domain.state.Lease;
-import io.raftkv.domain.state.MemoryEstimate;
 import io.raftkv.domain.state.StateMachine;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -124,7 +124,7 @@ public final class TenantQuotas {
   }
 
   /** Returns whether the API key fits. A root that is full must still be able to replace one. */
-  synchronized boolean hasRoomFor(Key root, ApiKey key) {
+  public synchronized boolean hasRoomFor(Key root, ApiKey key) {
     return hasRoom(root, bytesOf(key), apiKeys());
   }
 

@@ -1,6 +1,3 @@
-/**
- * The use cases of access control: they identify callers, judge what callers may do, and manage
- * users and API keys.
- */
+/** Authentication, and the decorators that authorize each request of a caller. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.application.access;

@@ -1,5 +1,6 @@
 package io.raftkv.application.api;
 
+import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.Principal;
 import io.raftkv.domain.access.Rights;

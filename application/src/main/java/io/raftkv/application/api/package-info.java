@@ -1,2 +1,6 @@
-/** The driving ports: the interfaces through which adapters use the store. */
+/**
+ * The replies and callers that all driving ports share. The subpackages have the ports through
+ * which adapters call the use cases.
+ */
+@org.jspecify.annotations.NullMarked
 package io.raftkv.application.api;

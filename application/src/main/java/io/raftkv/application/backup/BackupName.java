@@ -1,6 +1,6 @@
 package io.raftkv.application.backup;
 
-import io.raftkv.application.port.BackupFormat.Encryption;
+import io.raftkv.application.port.backup.BackupFormat.Encryption;
 import io.raftkv.domain.command.CommandBatch;
 import java.time.DateTimeException;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.raftkv.application.backup;
 
-import io.raftkv.application.api.Backups;
-import io.raftkv.application.port.BackupObserver;
+import io.raftkv.application.api.admin.Backups;
+import io.raftkv.application.port.backup.BackupObserver;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package io.raftkv.application.backup;
 
-import io.raftkv.application.api.BackupReply;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.Snapshots;
-import io.raftkv.application.port.BackupFormat;
-import io.raftkv.application.port.BackupStore;
+import io.raftkv.application.api.admin.BackupReply;
+import io.raftkv.application.api.admin.Snapshots;
 import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.backup.BackupFormat;
+import io.raftkv.application.port.backup.BackupStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

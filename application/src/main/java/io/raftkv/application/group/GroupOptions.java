@@ -1,7 +1,7 @@
 package io.raftkv.application.group;
 
-import io.raftkv.application.service.CommitOptions;
-import io.raftkv.domain.state.Retention;
+import io.raftkv.application.log.CommitOptions;
+import io.raftkv.domain.mvcc.Retention;
 
 /**
  * The limits of a group on this node.

@@ -1,8 +1,8 @@
 package io.raftkv.application.health;
 
-import io.raftkv.application.api.Cluster.Member;
-import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.domain.command.CommandBatch;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,6 @@
 package io.raftkv.application.health;
 
-import io.raftkv.application.api.Alarm;
+import io.raftkv.application.api.admin.Alarm;
 import io.raftkv.application.port.ServerLog;
 import java.time.InstantSource;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package io.raftkv.application.health;
 
-import io.raftkv.application.api.NodeStatus.FatalCondition;
-import io.raftkv.application.api.NodeStatus.NotReady;
+import io.raftkv.application.api.admin.NodeStatus.FatalCondition;
+import io.raftkv.application.api.admin.NodeStatus.NotReady;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

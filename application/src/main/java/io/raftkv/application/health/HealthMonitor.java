@@ -1,8 +1,8 @@
 package io.raftkv.application.health;
 
-import io.raftkv.application.api.Leadership;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.Replication;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,6 @@
 package io.raftkv.application.health;
 
-import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.admin.NodeStatus;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,6 +1,6 @@
 package io.raftkv.application.health;
 
-import io.raftkv.application.api.Cluster.Member;
+import io.raftkv.application.api.admin.Cluster.Member;
 import java.util.List;
 
 /**

@@ -1,8 +1,8 @@
 package io.raftkv.application.health;
 
-import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.port.ReadBarrier;
-import io.raftkv.application.service.ReadGate;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.log.ReadBarrier;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;

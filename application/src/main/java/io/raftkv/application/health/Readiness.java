@@ -1,10 +1,10 @@
 package io.raftkv.application.health;
 
-import io.raftkv.application.api.Leadership;
-import io.raftkv.application.api.NodeStatus;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.Replication;
-import io.raftkv.application.service.ReadGate;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.NodeStatus;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.domain.state.StateMachine;
 import org.jspecify.annotations.Nullable;

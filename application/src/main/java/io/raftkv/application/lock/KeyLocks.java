@@ -1,17 +1,17 @@
 package io.raftkv.application.lock;
 
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.LockReply;
-import io.raftkv.application.api.Locks;
-import io.raftkv.application.api.OrderedTransaction;
-import io.raftkv.application.api.OrderedTransaction.Operation;
-import io.raftkv.application.api.OrderedTxnReply;
-import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.ReadFailure;
-import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.Watches;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.OrderedTransaction.Operation;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.lock.LockReply;
+import io.raftkv.application.api.lock.Locks;
+import io.raftkv.application.api.watch.Watches;
 import io.raftkv.application.lock.LockQueueReader.Reading;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Comparison.Operand;

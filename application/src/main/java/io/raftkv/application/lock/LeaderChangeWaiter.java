@@ -1,13 +1,13 @@
 package io.raftkv.application.lock;
 
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.LockReply;
-import io.raftkv.application.api.Locks.Contender;
-import io.raftkv.application.api.Locks.Queue;
-import io.raftkv.application.api.Watches;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.lock.LockReply;
+import io.raftkv.application.api.lock.Locks.Contender;
+import io.raftkv.application.api.lock.Locks.Queue;
+import io.raftkv.application.api.watch.Watches;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.state.KeyChange.Kind;
+import io.raftkv.domain.mvcc.KeyChange.Kind;
 import java.time.Duration;
 import java.util.Set;
 

@@ -1,17 +1,17 @@
 package io.raftkv.application.lock;
 
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.Locks.Contender;
-import io.raftkv.application.api.Locks.Queue;
-import io.raftkv.application.api.PageQuery;
-import io.raftkv.application.api.PageReply;
-import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.ReadFailure;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.lock.Locks.Contender;
+import io.raftkv.application.api.lock.Locks.Queue;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.state.KeyEntry;
-import io.raftkv.domain.state.VersionedValue;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.VersionedValue;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.raftkv.application.port;
 
-import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.ChangeListener;
-import io.raftkv.domain.state.VersionedValue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -1,2 +1,6 @@
-/** The driven ports: the interfaces through which the store uses its adapters. */
+/**
+ * The driven ports, which the use cases call and adapters implement. The subpackages group them by
+ * subject.
+ */
+@org.jspecify.annotations.NullMarked
 package io.raftkv.application.port;

@@ -1,6 +1,6 @@
 package io.raftkv.application.problem;
 
-import io.raftkv.application.api.AccountReply;
+import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.problem.Problem.Kind;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.NamedRole;

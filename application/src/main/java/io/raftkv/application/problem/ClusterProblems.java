@@ -1,6 +1,6 @@
 package io.raftkv.application.problem;
 
-import io.raftkv.application.api.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.problem.Problem.Kind;
 
 /** The problems of changes to the cluster. */

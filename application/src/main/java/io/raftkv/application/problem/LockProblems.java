@@ -1,6 +1,6 @@
 package io.raftkv.application.problem;
 
-import io.raftkv.application.api.LockReply;
+import io.raftkv.application.api.lock.LockReply;
 import io.raftkv.application.problem.Problem.Kind;
 import java.util.Map;
 

@@ -1,12 +1,12 @@
 package io.raftkv.application.problem;
 
-import io.raftkv.application.api.OrderedTransaction;
-import io.raftkv.application.api.OrderedTxnReply;
-import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.TxnReply;
-import io.raftkv.application.api.WatchSignal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.TxnReply;
+import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.problem.Problem.Kind;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;

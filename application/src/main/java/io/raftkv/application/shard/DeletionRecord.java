@@ -1,16 +1,21 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.RangeDeletionReply;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.RangeDeletionReply;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.routing.RetryBudget;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.routing.WriteRoute;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.command.RequestId;
 import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.dedup.DedupRules;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.ShardCommand;
-import io.raftkv.domain.state.DedupRules;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

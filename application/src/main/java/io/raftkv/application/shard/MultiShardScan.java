@@ -1,13 +1,16 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.KvRequest;
-import io.raftkv.application.api.PageQuery;
-import io.raftkv.application.api.PageReply;
-import io.raftkv.application.api.ReadFailure;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.visit.RequestContext;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.ReadRouter;
+import io.raftkv.application.shard.routing.ShardSpan;
+import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.state.KeyEntry;
+import io.raftkv.domain.mvcc.KeyEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

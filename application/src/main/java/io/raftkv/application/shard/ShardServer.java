@@ -1,14 +1,20 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.KvRequest;
 import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.kv.KvRequest;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.visit.FeedRequest;
-import io.raftkv.application.visit.ImageRequest;
-import io.raftkv.application.visit.RequestContext;
-import io.raftkv.application.visit.ShardRequest;
-import io.raftkv.application.visit.ShardResponse;
-import io.raftkv.application.visit.StatsRequest;
+import io.raftkv.application.shard.backup.PinnedImages;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.routing.ShardHandle;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.rpc.FeedRequest;
+import io.raftkv.application.shard.rpc.ImageRequest;
+import io.raftkv.application.shard.rpc.RequestContext;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.shard.rpc.StatsRequest;
+import io.raftkv.application.shard.watch.RangeFeedServer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

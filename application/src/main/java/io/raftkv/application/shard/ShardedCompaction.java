@@ -1,13 +1,17 @@
 package io.raftkv.application.shard;
 
+import io.raftkv.application.admission.CallerShards;
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.KvRequest;
-import io.raftkv.application.api.PageQuery;
-import io.raftkv.application.api.PageReply;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.edge.CallerShards;
-import io.raftkv.application.visit.RequestContext;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.routing.RetryBudget;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.rpc.RequestContext;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.command.Outcome;

@@ -1,16 +1,20 @@
 package io.raftkv.application.shard;
 
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.LeaseReply;
-import io.raftkv.application.api.Leases;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
-import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.application.api.kv.LeaseReply;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.shard.routing.LeaseCopies;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.RetryBudget;
+import io.raftkv.application.shard.routing.ShardHandle;
+import io.raftkv.application.shard.rpc.ShardResponse;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
-import io.raftkv.domain.state.Lease;
+import io.raftkv.domain.lease.Lease;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,13 +2,18 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Deadlines;
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.KvRequest;
-import io.raftkv.application.api.Leases;
-import io.raftkv.application.api.PageQuery;
-import io.raftkv.application.api.PageReply;
-import io.raftkv.application.api.ReadReply;
-import io.raftkv.application.visit.RequestContext;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.ReadRouter;
+import io.raftkv.application.shard.routing.RetryBudget;
+import io.raftkv.application.shard.routing.ShardSpan;
+import io.raftkv.application.shard.rpc.RequestContext;
+import io.raftkv.application.shard.txn.TransactionCounts;
 import io.raftkv.domain.key.KeyRanges;
 import java.util.concurrent.CompletableFuture;
 

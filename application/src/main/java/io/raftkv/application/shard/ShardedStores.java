@@ -2,7 +2,9 @@ package io.raftkv.application.shard;
 
 import io.raftkv.application.access.StoreProvider;
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.KeyValueStore;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.txn.TransactionCounts;
 
 /** Provides one store over all groups. */
 public final class ShardedStores implements StoreProvider {

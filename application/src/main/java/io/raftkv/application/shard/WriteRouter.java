@@ -1,11 +1,19 @@
 package io.raftkv.application.shard;
 
-import io.raftkv.application.api.KvRequest;
-import io.raftkv.application.api.OrderedTxnReply;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.service.TxnReplies;
-import io.raftkv.application.visit.RequestContext;
-import io.raftkv.application.visit.ShardResponse;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.routing.RetryBudget;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.routing.WriteRoute;
+import io.raftkv.application.shard.rpc.RequestContext;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.shard.txn.KvRequests;
+import io.raftkv.application.shard.txn.TransactionCounts;
+import io.raftkv.application.shard.txn.TwoPhaseCommit;
+import io.raftkv.application.txn.TxnReplies;
 import io.raftkv.domain.command.Fence;
 import io.raftkv.domain.command.KeyAccess;
 import io.raftkv.domain.command.Outcome;

@@ -1,5 +1,3 @@
-/**
- * One store over several groups. Each request goes to the group that serves its keys, and keys move
- * between groups while they are read and written.
- */
+/** The store over all shards, and the server for other nodes' requests. */
+@org.jspecify.annotations.NullMarked
 package io.raftkv.application.shard;

@@ -1,10 +1,10 @@
 package io.raftkv.application.watch;
 
+import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.ChangeListener;
-import io.raftkv.domain.state.Lease;
-import io.raftkv.domain.state.VersionedValue;
 import org.jspecify.annotations.Nullable;
 
 /**

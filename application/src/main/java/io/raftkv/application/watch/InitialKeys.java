@@ -1,10 +1,10 @@
 package io.raftkv.application.watch;
 
-import io.raftkv.application.api.WatchSignal;
+import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.state.KeyEntry;
-import io.raftkv.domain.state.KeySpace;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.KeySpace;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.raftkv.application.watch;
 
-import io.raftkv.application.api.Watch;
-import io.raftkv.application.api.WatchQuery;
-import io.raftkv.application.api.Watcher;
-import io.raftkv.application.api.Watches;
+import io.raftkv.application.api.watch.Watch;
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.api.watch.Watches;
 import io.raftkv.domain.key.KeyRange;
 import java.util.function.Supplier;
 

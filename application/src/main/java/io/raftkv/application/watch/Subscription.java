@@ -1,11 +1,11 @@
 package io.raftkv.application.watch;
 
-import io.raftkv.application.api.WatchQuery;
-import io.raftkv.application.api.WatchSignal;
-import io.raftkv.application.api.Watcher;
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.state.Changes;
-import io.raftkv.domain.state.KeyChange;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

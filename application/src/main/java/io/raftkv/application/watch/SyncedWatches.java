@@ -2,8 +2,8 @@ package io.raftkv.application.watch;
 
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.state.Changes;
-import io.raftkv.domain.state.KeyChange;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.raftkv.application.watch;
 
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.Watch;
-import io.raftkv.application.api.WatchQuery;
-import io.raftkv.application.api.WatchSignal;
-import io.raftkv.application.api.Watcher;
-import io.raftkv.application.service.ReadGate;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.watch.Watch;
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.log.ReadGate;
 import io.raftkv.domain.state.StateMachine;
 import java.time.Duration;
 import java.util.ArrayList;

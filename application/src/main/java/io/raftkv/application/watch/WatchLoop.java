@@ -1,13 +1,13 @@
 package io.raftkv.application.watch;
 
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.WatchSignal;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.KeyRange;
-import io.raftkv.domain.state.AppliedState;
-import io.raftkv.domain.state.ChangeHistory;
-import io.raftkv.domain.state.Changes;
-import io.raftkv.domain.state.KeyChange;
-import io.raftkv.domain.state.KeySpace;
+import io.raftkv.domain.mvcc.ChangeHistory;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.KeySpace;
 import io.raftkv.domain.state.StateMachine;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.raftkv.application.watch;
 
-import io.raftkv.application.api.WatchSignal;
+import io.raftkv.application.api.watch.WatchSignal;
 
 /**
  * Observes the watches of a node. The methods run on the watch thread, and must neither block nor

@@ -7,9 +7,9 @@ import static org.mockito.Mockito.verifyNoMoreInteractions;
 
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
-import io.raftkv.application.api.Watches;
-import io.raftkv.application.port.AuditEvent;
-import io.raftkv.application.port.AuditLog;
+import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.port.auth.AuditEvent;
+import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
 import java.util.List;

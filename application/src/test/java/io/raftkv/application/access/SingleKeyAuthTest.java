@@ -2,10 +2,10 @@ package io.raftkv.application.access;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.raftkv.application.api.AuthReply;
-import io.raftkv.application.api.Credentials;
 import io.raftkv.application.api.Origin;
-import io.raftkv.application.port.AuditLog;
+import io.raftkv.application.api.auth.AuthReply;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.port.auth.AuditLog;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

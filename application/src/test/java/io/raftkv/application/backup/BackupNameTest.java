@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.port.BackupFormat.Encryption;
+import io.raftkv.application.port.backup.BackupFormat.Encryption;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.raftkv.application.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.raftkv.application.port.BackupFormat.Encryption;
+import io.raftkv.application.port.backup.BackupFormat.Encryption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

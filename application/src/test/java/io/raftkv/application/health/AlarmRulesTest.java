@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.api.Alarm;
-import io.raftkv.application.api.Cluster.Member;
-import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.api.admin.Alarm;
+import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.StoreStatistics;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.ReadBarrier;
-import io.raftkv.application.service.ReadGate;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.log.ReadBarrier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,11 +3,11 @@ package io.raftkv.application.lock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.raftkv.application.api.Leases;
-import io.raftkv.application.api.LockReply;
-import io.raftkv.application.api.Locks;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.lock.LockReply;
+import io.raftkv.application.api.lock.Locks;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import java.time.Duration;

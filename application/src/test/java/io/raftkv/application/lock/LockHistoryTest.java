@@ -3,12 +3,12 @@ package io.raftkv.application.lock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.api.LeaseReply;
-import io.raftkv.application.api.Leases;
-import io.raftkv.application.api.LockReply;
-import io.raftkv.application.api.Locks;
-import io.raftkv.application.api.Locks.Acquired;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.LeaseReply;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.lock.LockReply;
+import io.raftkv.application.api.lock.Locks;
+import io.raftkv.application.api.lock.Locks.Acquired;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
 import java.time.Duration;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.verify;
 
-import io.raftkv.application.api.WatchSignal;
-import io.raftkv.application.port.ReadBarrier;
-import io.raftkv.application.service.ReadGate;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.key.KeyRange;
 import java.util.List;

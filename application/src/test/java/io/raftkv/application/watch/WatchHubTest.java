@@ -2,9 +2,9 @@ package io.raftkv.application.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.raftkv.application.api.WatchSignal;
-import io.raftkv.application.port.ReadBarrier;
-import io.raftkv.application.service.ReadGate;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.log.ReadBarrier;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;

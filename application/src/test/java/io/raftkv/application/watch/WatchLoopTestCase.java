@@ -2,9 +2,9 @@ package io.raftkv.application.watch;
 
 import static org.mockito.Mockito.mock;
 
-import io.raftkv.application.api.WatchQuery;
-import io.raftkv.application.api.WatchSignal;
-import io.raftkv.application.api.Watcher;
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;
@@ -12,10 +12,10 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
-import io.raftkv.domain.state.Changes;
-import io.raftkv.domain.state.KeyChange;
-import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateMachine;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

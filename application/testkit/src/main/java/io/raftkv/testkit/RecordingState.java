@@ -1,11 +1,11 @@
 package io.raftkv.testkit;
 
-import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.LogEntry;
 import io.raftkv.domain.command.Outcome;
-import io.raftkv.domain.state.AppliedState;
-import io.raftkv.domain.state.StateImage;
-import io.raftkv.domain.state.StateLoader;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.snapshot.StateImage;
+import io.raftkv.domain.snapshot.StateLoader;
 import io.raftkv.domain.state.StateMachine;
 import java.util.List;
 import java.util.function.Consumer;

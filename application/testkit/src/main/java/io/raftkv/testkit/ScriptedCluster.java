@@ -1,7 +1,7 @@
 package io.raftkv.testkit;
 
-import io.raftkv.application.api.Cluster;
-import io.raftkv.application.api.Leadership;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Leadership;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

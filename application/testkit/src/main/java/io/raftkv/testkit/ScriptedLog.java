@@ -1,11 +1,11 @@
 package io.raftkv.testkit;
 
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.SnapshotReply;
-import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.port.LogStart;
-import io.raftkv.application.port.ReplicatedLog;
-import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.port.log.LogStart;
+import io.raftkv.application.port.log.ReplicatedLog;
+import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.LogEntry;

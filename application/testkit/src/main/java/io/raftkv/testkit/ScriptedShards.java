@@ -1,6 +1,6 @@
 package io.raftkv.testkit;
 
-import io.raftkv.application.api.Shards;
+import io.raftkv.application.api.admin.Shards;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package io.raftkv.testkit;
 
-import io.raftkv.application.port.ReplicatedLog;
+import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.domain.command.CommandBatch;
 import java.util.ArrayList;
 import java.util.List;

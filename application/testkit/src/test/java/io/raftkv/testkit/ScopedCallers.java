@@ -2,36 +2,36 @@ package io.raftkv.testkit;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.raftkv.application.api.AccountReply;
-import io.raftkv.application.api.Accounts;
-import io.raftkv.application.api.AuthReply;
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.Credentials;
-import io.raftkv.application.api.KeyValueStore;
 import io.raftkv.application.api.Origin;
-import io.raftkv.application.api.Sessions;
+import io.raftkv.application.api.auth.AccountReply;
+import io.raftkv.application.api.auth.Accounts;
+import io.raftkv.application.api.auth.AuthReply;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.api.auth.Sessions;
+import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.domain.access.Role;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.testkit.access.AccessUseCases;
 
 /** Users of a store with limited rights. */
-final class ScopedCallers {
+public final class ScopedCallers {
   private static final Origin ORIGIN = Origin.of("192.0.2.1", false, "r1");
 
   private final TestStore live;
 
-  ScopedCallers(TestStore live) {
+  public ScopedCallers(TestStore live) {
     this.live = live;
     live.access().createFirstAdmin();
   }
 
   /** Creates the user, and returns the store as the user sees it. */
-  KeyValueStore store(String name, Role role, Scope scope) {
+  public KeyValueStore store(String name, Role role, Scope scope) {
     return live.access().access().store(caller(name, role, scope));
   }
 
   /** Creates the user, and returns it as a caller who has just logged in. */
-  Caller.Known caller(String name, Role role, Scope scope) {
+  public Caller.Known caller(String name, Role role, Scope scope) {
     Accounts accounts = live.access().accounts();
     String password = "password-of-" + name;
     Caller.Known admin = caller(new Credentials.ApiKey(AccessUseCases.ADMIN_KEY));

@@ -1,9 +1,9 @@
 package io.raftkv.bootstrap.backup;
 
 import io.raftkv.application.backup.BackupName;
-import io.raftkv.application.duration.GoDuration;
-import io.raftkv.application.port.BackupObserver;
-import io.raftkv.bootstrap.fault.IoReason;
+import io.raftkv.application.port.backup.BackupObserver;
+import io.raftkv.application.syntax.GoDuration;
+import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

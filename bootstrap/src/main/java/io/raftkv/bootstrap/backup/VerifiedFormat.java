@@ -2,9 +2,9 @@ package io.raftkv.bootstrap.backup;
 
 import io.raftkv.adapters.backup.AgeRecipients;
 import io.raftkv.adapters.storage.cipher.DataKeys;
-import io.raftkv.adapters.storage.offline.SnapshotContents;
-import io.raftkv.application.port.BackupFormat;
+import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
 import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.backup.BackupFormat;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

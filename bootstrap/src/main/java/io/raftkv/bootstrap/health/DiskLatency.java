@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.health;
 
-import io.raftkv.application.port.SyncObserver;
+import io.raftkv.application.port.log.SyncObserver;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;

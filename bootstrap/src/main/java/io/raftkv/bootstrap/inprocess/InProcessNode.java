@@ -1,14 +1,14 @@
 package io.raftkv.bootstrap.inprocess;
 
-import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.bootstrap.config.ConfigOutcome;
 import io.raftkv.bootstrap.config.ConfigSource;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.node.Node;
-import io.raftkv.bootstrap.node.NodeComponent;
 import io.raftkv.bootstrap.tls.TlsException;
+import io.raftkv.bootstrap.wiring.NodeComponent;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;

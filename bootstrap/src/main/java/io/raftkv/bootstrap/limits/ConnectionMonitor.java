@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.limits;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.edge.ConnectionLimit;
+import io.raftkv.application.admission.ConnectionLimit;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.metrics;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.port.AuthObserver;
+import io.raftkv.application.port.auth.AuthObserver;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;

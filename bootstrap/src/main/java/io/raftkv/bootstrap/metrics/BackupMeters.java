@@ -4,7 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.raftkv.application.port.BackupObserver;
+import io.raftkv.application.port.backup.BackupObserver;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

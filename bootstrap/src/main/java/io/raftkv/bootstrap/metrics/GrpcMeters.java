@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.metrics;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
-import io.raftkv.adapters.grpc.GrpcObserver;
+import io.raftkv.adapters.grpc.server.GrpcObserver;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 

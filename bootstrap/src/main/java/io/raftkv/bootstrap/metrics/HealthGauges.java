@@ -2,8 +2,8 @@ package io.raftkv.bootstrap.metrics;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.api.NodeStatusProvider;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.NodeStatusProvider;
 import io.raftkv.application.health.AlarmCode;
 
 /** The metrics of the node's health, as in /ready and /health, and of its alarms. */

@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.service.LeaseExpirer;
+import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.domain.state.StateMachine;
 
 /** The metrics of the leases that exist, and of those that nobody renewed. */

@@ -1,8 +1,8 @@
 package io.raftkv.bootstrap.metrics;
 
-import io.raftkv.application.api.LeaseReply;
-import io.raftkv.application.api.Leases;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.LeaseReply;
+import io.raftkv.application.api.kv.Leases;
 import io.raftkv.bootstrap.metrics.MeteredStore.Operation;
 import io.raftkv.bootstrap.metrics.MeteredStore.Status;
 import io.raftkv.domain.key.KeyRanges;

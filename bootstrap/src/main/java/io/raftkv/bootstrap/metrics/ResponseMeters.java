@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.api.ResponseBudget;
+import io.raftkv.application.budget.ResponseBudget;
 
 /** The metrics of the memory for responses under way. */
 public final class ResponseMeters {

@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.metrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.api.admin.StoreStatistics;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 

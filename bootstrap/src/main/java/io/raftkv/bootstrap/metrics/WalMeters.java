@@ -6,7 +6,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.raftkv.adapters.storage.wal.WalObserver;
-import io.raftkv.application.port.SyncObserver;
+import io.raftkv.application.port.log.SyncObserver;
 import java.util.concurrent.TimeUnit;
 
 /** The metrics of log and snapshots: syncs, snapshots, compaction, and sizes on disk. */

@@ -1,16 +1,16 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.application.api.AccessControl;
-import io.raftkv.application.api.Cluster;
-import io.raftkv.application.api.Cluster.Member;
-import io.raftkv.application.api.NodeCondition;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.health.AlarmRules;
 import io.raftkv.application.health.Alarms;
-import io.raftkv.application.port.Replication;
-import io.raftkv.application.shard.ShardedStatistics;
+import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.shard.routing.ShardedStatistics;
 import io.raftkv.bootstrap.access.SecretFingerprints;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;

@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.application.access.AdminBootstrap;
 import io.raftkv.application.access.ApiKeyUsage;
+import io.raftkv.application.account.AdminBootstrap;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import jakarta.inject.Inject;

@@ -2,13 +2,13 @@ package io.raftkv.bootstrap.node;
 
 import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.adapters.raft.NetworkOptions;
-import io.raftkv.adapters.raft.PeerNetwork;
-import io.raftkv.adapters.raft.PeerShardTransport;
-import io.raftkv.adapters.raft.PeerTls;
 import io.raftkv.adapters.raft.RaftGroup;
-import io.raftkv.adapters.raft.RaftOptions;
-import io.raftkv.adapters.raft.StartMode;
+import io.raftkv.adapters.raft.network.PeerNetwork;
+import io.raftkv.adapters.raft.network.PeerShardTransport;
+import io.raftkv.adapters.raft.options.NetworkOptions;
+import io.raftkv.adapters.raft.options.PeerTls;
+import io.raftkv.adapters.raft.options.RaftOptions;
+import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.storage.cache.NoPointReadCache;
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
@@ -16,20 +16,20 @@ import io.raftkv.adapters.storage.member.InitialMembersFile;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
-import io.raftkv.application.api.NodeStatus;
+import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.port.PointReadCache;
-import io.raftkv.application.port.Replication;
-import io.raftkv.application.service.CommitOptions;
-import io.raftkv.application.service.StandaloneCluster;
-import io.raftkv.application.service.StandaloneReplication;
-import io.raftkv.application.shard.RangeFeedServer;
+import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.ShardServer;
 import io.raftkv.application.shard.host.HostOptions;
 import io.raftkv.application.shard.host.ReplicaFactory;
 import io.raftkv.application.shard.host.ReplicaHost;
-import io.raftkv.application.visit.ShardTransport;
+import io.raftkv.application.shard.rpc.ShardTransport;
+import io.raftkv.application.shard.watch.RangeFeedServer;
+import io.raftkv.application.standalone.StandaloneCluster;
+import io.raftkv.application.standalone.StandaloneReplication;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.config.HostPort;
@@ -42,9 +42,11 @@ import io.raftkv.bootstrap.metrics.LeaseMeters;
 import io.raftkv.bootstrap.metrics.RaftMeters;
 import io.raftkv.bootstrap.metrics.WalMeters;
 import io.raftkv.bootstrap.metrics.WatchMeters;
+import io.raftkv.bootstrap.startup.HeapGuard;
+import io.raftkv.bootstrap.startup.StartupErrors;
 import io.raftkv.bootstrap.tls.NodeTls;
-import io.raftkv.domain.state.AppliedState;
-import io.raftkv.domain.state.Retention;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.mvcc.Retention;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.nio.file.Files;
@@ -65,7 +67,7 @@ import org.jspecify.annotations.Nullable;
  * groups share: the connections to other nodes, and the thread that sends changes to watchers.
  */
 @Singleton
-final class GroupFactory implements ReplicaFactory, AutoCloseable {
+public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   /** The largest number of writes that wait for the log. Beyond it, callers are refused at once. */
   private static final int QUEUE_COMMANDS_MAX = 20_000;
 
@@ -136,7 +138,7 @@ final class GroupFactory implements ReplicaFactory, AutoCloseable {
   }
 
   /** Creates the group that holds all keys, and the users. */
-  Group create(PointReadCache cache) {
+  public Group create(PointReadCache cache) {
     WatchMeters meters = new WatchMeters(registry);
     Group group =
         new Group(
@@ -155,7 +157,7 @@ final class GroupFactory implements ReplicaFactory, AutoCloseable {
   /**
    * Creates the host of this node's replicas. In a cluster it answers the other nodes' requests.
    */
-  ReplicaHost createHost(Group first) {
+  public ReplicaHost createHost(Group first) {
     PeerShardTransport peers = inCluster ? network().visits() : null;
     ReplicaHost host =
         new ReplicaHost(
@@ -258,7 +260,7 @@ final class GroupFactory implements ReplicaFactory, AutoCloseable {
   }
 
   /** Returns the thread that tells the watchers of all groups. */
-  ScheduledExecutorService watching() {
+  public ScheduledExecutorService watching() {
     return watching;
   }
 

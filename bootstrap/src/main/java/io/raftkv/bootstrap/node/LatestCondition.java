@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.application.api.NodeCondition;
+import io.raftkv.application.api.admin.NodeCondition;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.application.port.Passwords;
+import io.raftkv.application.port.auth.Passwords;
 import io.raftkv.bootstrap.access.BcryptPasswords;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Hashes passwords by threads that start with the first password. Thread-safe. */
 @Singleton
-final class LazyPasswordHasher implements Passwords, AutoCloseable {
+public final class LazyPasswordHasher implements Passwords, AutoCloseable {
   /** The least cost that OWASP recommends; a check takes about a tenth of a second. */
   private static final int BCRYPT_COST = 10;
 

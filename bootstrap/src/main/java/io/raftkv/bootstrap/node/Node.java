@@ -1,17 +1,19 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.application.api.Leadership;
-import io.raftkv.application.api.NodeStatus;
-import io.raftkv.application.duration.GoDuration;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.Readiness;
 import io.raftkv.application.health.Readiness.Phase;
-import io.raftkv.application.port.LogStart;
+import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.syntax.GoDuration;
 import io.raftkv.bootstrap.audit.AuditTrail;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
-import io.raftkv.bootstrap.tools.LocalServer;
+import io.raftkv.bootstrap.startup.StartListener;
+import io.raftkv.bootstrap.startup.StartupErrors;
+import io.raftkv.bootstrap.tools.server.LocalServer;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
@@ -48,7 +50,7 @@ public final class Node implements LocalServer {
   private boolean stopping; // guarded by gate
 
   /** Says whether the node has its JVM to itself, or runs inside another program. */
-  enum Jvm {
+  public enum Jvm {
     OWN,
     SHARED
   }

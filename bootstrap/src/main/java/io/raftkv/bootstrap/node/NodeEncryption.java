@@ -11,8 +11,8 @@ import io.raftkv.application.port.MasterKeys;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EncryptionSettings;
 import io.raftkv.bootstrap.config.Settings;
-import io.raftkv.bootstrap.fault.IoReason;
 import io.raftkv.bootstrap.metrics.EncryptionGauge;
+import io.raftkv.bootstrap.problem.IoReason;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The encryption of this node's files, as the settings want it. Safe for any thread. */
 @Singleton
-final class NodeEncryption {
+public final class NodeEncryption {
   private static final Logger LOG = LogManager.getLogger(NodeEncryption.class);
 
   private static final Duration KEY_FILE = Duration.ofSeconds(2);
@@ -69,7 +69,7 @@ final class NodeEncryption {
   }
 
   /** Returns the keys for all files, which are usable after {@link #prepare}. */
-  DataKeys keys() {
+  public DataKeys keys() {
     return folder.keys();
   }
 

@@ -1,20 +1,20 @@
 package io.raftkv.bootstrap.node;
 
 import io.raftkv.adapters.grpc.etcd.EtcdEndpoint;
-import io.raftkv.application.api.Leadership;
-import io.raftkv.application.api.NodeCondition;
-import io.raftkv.application.api.NodeStatus;
-import io.raftkv.application.api.NodeStatusProvider;
-import io.raftkv.application.api.ReadConsistency;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.NodeStatus;
+import io.raftkv.application.api.admin.NodeStatusProvider;
+import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.health.Readiness;
-import io.raftkv.application.port.ReadBarrier;
-import io.raftkv.application.port.Replication;
-import io.raftkv.application.service.ReadGate;
-import io.raftkv.application.service.ReplicatedStore;
-import io.raftkv.application.shard.ShardedStatistics;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.shard.routing.ShardedStatistics;
+import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.bootstrap.config.HostPort;
 import io.raftkv.bootstrap.limits.ConnectionMonitor;
 import jakarta.inject.Inject;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The state that a node reports to clients and operators. Thread-safe. */
 @Singleton
-final class NodeState implements NodeStatusProvider {
+public final class NodeState implements NodeStatusProvider {
   private static final String CLUSTER = "cluster";
 
   private final ReplicatedStore store;

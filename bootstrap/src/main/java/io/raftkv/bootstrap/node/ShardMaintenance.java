@@ -1,14 +1,14 @@
 package io.raftkv.bootstrap.node;
 
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.api.Shards;
+import io.raftkv.application.api.admin.Shards;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.shard.BalancerAction;
-import io.raftkv.application.shard.BalancerOptions;
-import io.raftkv.application.shard.ReplicaReconciler;
-import io.raftkv.application.shard.ShardBalancer;
 import io.raftkv.application.shard.ShardedStores;
+import io.raftkv.application.shard.control.ReplicaReconciler;
+import io.raftkv.application.shard.control.ShardBalancer;
 import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.shard.placement.BalancerAction;
+import io.raftkv.application.shard.placement.BalancerOptions;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.ShardSettings;

@@ -1,13 +1,14 @@
 package io.raftkv.bootstrap.node;
 
-import io.raftkv.application.api.AccessControl;
+import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.port.LogStart;
+import io.raftkv.application.port.log.LogStart;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.NodeVersion;
 import io.raftkv.bootstrap.config.Settings;
 import io.raftkv.bootstrap.config.TransitionSettings;
-import io.raftkv.domain.state.AppliedState;
+import io.raftkv.bootstrap.startup.StartupErrors;
+import io.raftkv.domain.hash.AppliedState;
 import jakarta.inject.Inject;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.raftkv.application.edge.ConnectionLimit;
+import io.raftkv.application.admission.ConnectionLimit;
 import io.raftkv.bootstrap.metrics.MetricsRegistry;
 import org.junit.jupiter.api.Test;
 

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import io.raftkv.application.port.AuthObserver.Method;
-import io.raftkv.application.port.AuthObserver.Outcome;
+import io.raftkv.application.port.auth.AuthObserver.Method;
+import io.raftkv.application.port.auth.AuthObserver.Outcome;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;

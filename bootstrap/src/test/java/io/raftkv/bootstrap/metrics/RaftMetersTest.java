@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.raftkv.adapters.raft.RaftObserver;
+import io.raftkv.adapters.raft.options.RaftObserver;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

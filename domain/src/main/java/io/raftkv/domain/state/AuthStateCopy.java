@@ -8,6 +8,7 @@ import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.access.User;
+import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.shard.ShardCommand;
 import java.util.ArrayList;
 import java.util.Comparator;

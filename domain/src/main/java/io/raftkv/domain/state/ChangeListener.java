@@ -1,6 +1,9 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.VersionedValue;
 
 /** A listener for the changes that the state machine applies. */
 @FunctionalInterface

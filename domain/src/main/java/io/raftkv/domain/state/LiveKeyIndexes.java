@@ -1,6 +1,11 @@
 package io.raftkv.domain.state;
 
+import io.raftkv.domain.hash.StateHash;
 import io.raftkv.domain.key.Key;
+import io.raftkv.domain.lease.LeaseTable;
+import io.raftkv.domain.mvcc.DeadlineIndex;
+import io.raftkv.domain.mvcc.MemoryEstimate;
+import io.raftkv.domain.mvcc.VersionedValue;
 
 /**
  * The counts, the hash and the indexes by deadline and by lease, which follow from the keys that

@@ -1,8 +1,10 @@
 package io.raftkv.domain.state;
 
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.dedup.RequestLimits;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.ownership.ShardOwnership;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.ShardEntry;

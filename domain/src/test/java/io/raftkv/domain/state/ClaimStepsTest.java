@@ -13,6 +13,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.Mutation;
 import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.ShardCommand;

@@ -7,6 +7,8 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.ShardCommand;
 import io.raftkv.domain.shard.TransferredKey;

@@ -8,6 +8,7 @@ import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.Retention;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

@@ -19,6 +19,8 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.shard.RangeTransfer;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardCommand;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.grpc.GrpcEndpoint;
-import io.raftkv.application.api.Cluster;
-import io.raftkv.application.api.Shards;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Shards;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.shard.Shard;
 import java.io.IOException;

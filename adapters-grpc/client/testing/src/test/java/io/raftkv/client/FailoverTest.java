@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.adapters.grpc.GrpcEndpoint;
-import io.raftkv.application.edge.ServerTls;
-import io.raftkv.application.port.AppendReply;
+import io.raftkv.application.admission.ServerTls;
+import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.testkit.LoopbackPort;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;

@@ -1,10 +1,10 @@
 package io.raftkv.adapters.http.call;
 
 import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.application.admission.Admission;
+import io.raftkv.application.admission.AdmissionControl;
 import io.raftkv.application.api.Caller;
-import io.raftkv.application.api.Credentials;
-import io.raftkv.application.edge.Admission;
-import io.raftkv.application.edge.AdmissionControl;
+import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Remedy;
 import io.raftkv.domain.access.Action;

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.call;
 
-import io.raftkv.application.edge.CertificateName;
+import io.raftkv.application.syntax.CertificateName;
 import io.undertow.server.ServerConnection;
 import io.undertow.util.AttachmentKey;
 import javax.net.ssl.SSLSession;

@@ -1,8 +1,8 @@
 package io.raftkv.adapters.http.edge;
 
 import io.raftkv.adapters.http.options.TrustedProxies;
+import io.raftkv.application.admission.ClientNetwork;
 import io.raftkv.application.api.Origin;
-import io.raftkv.application.edge.ClientNetwork;
 import io.raftkv.application.trace.RequestTrace;
 import io.undertow.server.HttpServerExchange;
 import java.net.InetAddress;

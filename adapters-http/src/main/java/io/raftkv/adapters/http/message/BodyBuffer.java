@@ -1,8 +1,8 @@
 package io.raftkv.adapters.http.message;
 
-import io.raftkv.application.api.ByteBudget;
+import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.problem.Problems;
-import io.raftkv.domain.state.MemoryEstimate;
+import io.raftkv.domain.mvcc.MemoryEstimate;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.message;
 
-import io.raftkv.application.edge.DidYouMean;
+import io.raftkv.application.syntax.DidYouMean;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;

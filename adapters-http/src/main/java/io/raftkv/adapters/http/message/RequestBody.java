@@ -1,8 +1,8 @@
 package io.raftkv.adapters.http.message;
 
 import io.raftkv.adapters.http.options.HttpOptions;
-import io.raftkv.application.api.ByteBudget;
-import io.raftkv.application.duration.GoDuration;
+import io.raftkv.application.budget.ByteBudget;
+import io.raftkv.application.syntax.GoDuration;
 import io.undertow.connector.PooledByteBuffer;
 import io.undertow.server.Connectors;
 import io.undertow.server.HttpServerExchange;

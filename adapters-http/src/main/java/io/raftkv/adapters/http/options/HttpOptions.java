@@ -1,6 +1,6 @@
 package io.raftkv.adapters.http.options;
 
-import io.raftkv.application.edge.ServerTls;
+import io.raftkv.application.admission.ServerTls;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.raftkv.adapters.http.socket;
 
 import io.raftkv.adapters.http.message.RequestBody;
 import io.raftkv.adapters.http.options.HttpOptions;
-import io.raftkv.application.edge.ConnectionLimit;
+import io.raftkv.application.admission.ConnectionLimit;
 import io.undertow.UndertowOptions;
 import io.undertow.connector.ByteBufferPool;
 import io.undertow.server.DefaultByteBufferPool;

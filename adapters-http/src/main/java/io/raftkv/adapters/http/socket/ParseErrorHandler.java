@@ -1,7 +1,7 @@
 package io.raftkv.adapters.http.socket;
 
 import io.raftkv.adapters.http.message.Json;
-import io.raftkv.application.edge.RequestIds;
+import io.raftkv.application.syntax.RequestIds;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

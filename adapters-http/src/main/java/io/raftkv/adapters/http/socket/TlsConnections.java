@@ -1,7 +1,7 @@
 package io.raftkv.adapters.http.socket;
 
-import io.raftkv.application.edge.ConnectionLimit;
-import io.raftkv.application.edge.ServerTls;
+import io.raftkv.application.admission.ConnectionLimit;
+import io.raftkv.application.admission.ServerTls;
 import io.undertow.protocols.ssl.UndertowXnioSsl;
 import java.io.IOException;
 import java.net.SocketAddress;

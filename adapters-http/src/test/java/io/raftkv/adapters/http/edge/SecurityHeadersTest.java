@@ -11,7 +11,7 @@ import io.raftkv.adapters.http.call.HttpCall;
 import io.raftkv.adapters.http.options.CorsOrigins;
 import io.raftkv.adapters.http.options.EdgeOptions;
 import io.raftkv.adapters.http.options.TrustedProxies;
-import io.raftkv.application.port.RateLimiter;
+import io.raftkv.application.port.auth.RateLimiter;
 import java.io.IOException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.raftkv.adapters.http.HttpTestCase;
 import io.raftkv.adapters.http.RawHttp;
-import io.raftkv.application.edge.DidYouMean;
+import io.raftkv.application.syntax.DidYouMean;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

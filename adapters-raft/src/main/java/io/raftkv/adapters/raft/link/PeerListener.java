@@ -1,6 +1,6 @@
 package io.raftkv.adapters.raft.link;
 
-import io.raftkv.application.edge.ConnectionLimit;
+import io.raftkv.application.admission.ConnectionLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.BindException;

@@ -1,9 +1,9 @@
 package io.raftkv.adapters.raft.log;
 
 import io.raftkv.adapters.raft.support.DurableFiles;
-import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.BatchCipher;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.DataOutputStream;

@@ -1,9 +1,9 @@
 package io.raftkv.adapters.raft.log;
 
-import io.raftkv.application.port.BatchCipher;
-import io.raftkv.application.port.BatchCodec;
-import io.raftkv.application.port.LogPrefix;
 import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.BatchCipher;
+import io.raftkv.application.port.log.BatchCodec;
+import io.raftkv.application.port.log.LogPrefix;
 import io.raftkv.domain.command.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;

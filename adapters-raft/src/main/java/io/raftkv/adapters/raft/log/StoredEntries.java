@@ -1,7 +1,7 @@
 package io.raftkv.adapters.raft.log;
 
-import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.log.BatchCipher;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.raft.member;
 
-import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.log.BatchCodec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;

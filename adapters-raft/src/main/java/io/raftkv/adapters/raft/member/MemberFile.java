@@ -1,8 +1,8 @@
 package io.raftkv.adapters.raft.member;
 
 import io.raftkv.adapters.raft.support.DurableFiles;
-import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.log.BatchCodec;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;

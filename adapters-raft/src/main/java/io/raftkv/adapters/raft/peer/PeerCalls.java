@@ -1,5 +1,7 @@
 package io.raftkv.adapters.raft.peer;
 
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.application.port.MalformedBytesException;
 import java.io.IOException;
 import java.io.InputStream;

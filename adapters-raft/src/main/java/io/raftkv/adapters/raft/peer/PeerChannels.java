@@ -2,6 +2,10 @@ package io.raftkv.adapters.raft.peer;
 
 import io.raftkv.adapters.raft.link.PeerConnection;
 import io.raftkv.adapters.raft.link.PeerThreads;
+import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
+import io.raftkv.adapters.raft.rpc.FramedChannel;
+import io.raftkv.adapters.raft.rpc.PeerChannel;
+import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,3 @@
-/**
- * The messages between the nodes of a cluster besides Raft itself, as gRPC calls on the same port.
- * The messages are records. {@link io.raftkv.adapters.raft.peer.PeerMessage} describes their
- * format.
- */
+/** This node's port for other nodes, and its connections to them. All groups share both. */
+@org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.raft.peer;

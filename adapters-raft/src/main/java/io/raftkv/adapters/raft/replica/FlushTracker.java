@@ -2,7 +2,7 @@ package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.log.FlushMark;
 import io.raftkv.adapters.raft.log.LogPosition;
-import io.raftkv.application.port.SyncObserver;
+import io.raftkv.application.port.log.SyncObserver;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

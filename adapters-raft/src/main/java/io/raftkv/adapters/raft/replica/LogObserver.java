@@ -1,6 +1,6 @@
 package io.raftkv.adapters.raft.replica;
 
-import io.raftkv.application.port.SyncObserver;
+import io.raftkv.application.port.log.SyncObserver;
 
 /** Receives the disk operations of Ratis's log, on the log's thread. */
 interface LogObserver extends SyncObserver {

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
-import io.raftkv.adapters.raft.peer.PeerChannel;
+import io.raftkv.adapters.raft.rpc.PeerChannel;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
-import io.raftkv.application.api.Leadership;
-import io.raftkv.application.port.BatchCipher;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.port.log.BatchCipher;
 import io.raftkv.domain.command.CommandBatch;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
-import io.raftkv.application.port.SyncObserver;
-import io.raftkv.domain.state.AppliedState;
+import io.raftkv.application.port.log.SyncObserver;
+import io.raftkv.domain.hash.AppliedState;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

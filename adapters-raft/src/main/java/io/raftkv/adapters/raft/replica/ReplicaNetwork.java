@@ -1,7 +1,7 @@
 package io.raftkv.adapters.raft.replica;
 
 import io.raftkv.adapters.raft.peer.PeerChannels;
-import io.raftkv.adapters.raft.peer.PeerGroups;
+import io.raftkv.adapters.raft.rpc.PeerGroups;
 
 /**
  * The way from a replica to the other nodes, and back.

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.raftkv.application.edge.ConnectionLimit;
+import io.raftkv.application.admission.ConnectionLimit;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

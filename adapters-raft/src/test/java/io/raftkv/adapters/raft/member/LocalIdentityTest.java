@@ -2,7 +2,7 @@ package io.raftkv.adapters.raft.member;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.raftkv.application.port.BatchCodec;
+import io.raftkv.application.port.log.BatchCodec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.time.Duration;

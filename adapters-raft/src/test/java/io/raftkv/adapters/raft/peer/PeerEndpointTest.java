@@ -12,6 +12,11 @@ import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.log.LogPosition;
 import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcProtocol;
+import io.raftkv.adapters.raft.rpc.PeerGroups;
+import io.raftkv.adapters.raft.rpc.PeerHandler;
+import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,13 +1,16 @@
 package io.raftkv.adapters.raft.peer;
 
 import io.raftkv.adapters.raft.link.PeerThreads;
+import io.raftkv.adapters.raft.rpc.PeerGroups;
+import io.raftkv.adapters.raft.rpc.PeerHandler;
+import io.raftkv.adapters.raft.rpc.PeerSecurity;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A node's port, and the connections of other nodes to it, within a test. */
-final class PeerPair implements AutoCloseable {
+public final class PeerPair implements AutoCloseable {
   private static final String LOOPBACK = "127.0.0.1";
 
   private final PeerThreads threads = new PeerThreads();
@@ -22,7 +25,7 @@ final class PeerPair implements AutoCloseable {
     serve(groups, security);
   }
 
-  void serve(PeerGroups groups, @Nullable PeerSecurity security) throws IOException {
+  public void serve(PeerGroups groups, @Nullable PeerSecurity security) throws IOException {
     PeerEndpoint endpoint = new PeerEndpoint(groups, security, threads);
     opened.add(endpoint::close);
     endpoints.add(endpoint);
@@ -38,12 +41,12 @@ final class PeerPair implements AutoCloseable {
     return port;
   }
 
-  String address() {
+  public String address() {
     return LOOPBACK + ":" + port;
   }
 
   /** Returns calls of a node with these settings to the first group of others. */
-  PeerCalls calls(@Nullable PeerSecurity security) {
+  public PeerCalls calls(@Nullable PeerSecurity security) {
     return calls(security, "");
   }
 
@@ -51,7 +54,7 @@ final class PeerPair implements AutoCloseable {
     return new PeerCalls(connections(security), group);
   }
 
-  PeerChannels connections(@Nullable PeerSecurity security) {
+  public PeerChannels connections(@Nullable PeerSecurity security) {
     PeerChannels connections = new PeerChannels(security, threads);
     opened.add(connections::close);
     return connections;

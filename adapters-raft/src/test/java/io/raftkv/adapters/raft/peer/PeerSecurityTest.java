@@ -6,6 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannel;
+import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
+import io.raftkv.adapters.raft.rpc.PeerHandler;
+import io.raftkv.adapters.raft.rpc.PeerSecurity;
+import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import io.raftkv.testkit.tls.TestIdentity;

@@ -7,7 +7,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
-import io.raftkv.adapters.raft.peer.PeerGroups;
+import io.raftkv.adapters.raft.rpc.PeerGroups;
 import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import org.apache.ratis.conf.RaftProperties;

@@ -12,7 +12,7 @@ import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.adapters.raft.log.StoredEntries;
-import io.raftkv.adapters.raft.peer.PeerChannel;
+import io.raftkv.adapters.raft.rpc.PeerChannel;
 import io.raftkv.testkit.keys.InvertingCipher;
 import java.io.IOException;
 import java.time.Duration;

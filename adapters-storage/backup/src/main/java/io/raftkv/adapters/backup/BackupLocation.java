@@ -1,6 +1,6 @@
 package io.raftkv.adapters.backup;
 
-import io.raftkv.application.port.BackupStore;
+import io.raftkv.application.port.backup.BackupStore;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;

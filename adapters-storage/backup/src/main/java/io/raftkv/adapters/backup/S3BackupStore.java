@@ -1,6 +1,6 @@
 package io.raftkv.adapters.backup;
 
-import io.raftkv.application.port.BackupStore;
+import io.raftkv.application.port.backup.BackupStore;
 import java.io.FileNotFoundException;
 import java.io.FilterInputStream;
 import java.io.IOException;

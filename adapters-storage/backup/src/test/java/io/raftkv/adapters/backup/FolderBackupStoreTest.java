@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.port.BackupStore;
+import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.testkit.backup.BackupStoreContract;
 import java.io.FileNotFoundException;
 import java.io.IOException;

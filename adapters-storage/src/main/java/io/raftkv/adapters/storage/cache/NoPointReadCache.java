@@ -1,9 +1,9 @@
 package io.raftkv.adapters.storage.cache;
 
-import io.raftkv.application.api.StoreStatistics;
+import io.raftkv.application.api.admin.StoreStatistics;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.domain.key.Key;
-import io.raftkv.domain.state.VersionedValue;
+import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

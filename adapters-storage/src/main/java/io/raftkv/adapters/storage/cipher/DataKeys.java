@@ -1,9 +1,9 @@
 package io.raftkv.adapters.storage.cipher;
 
-import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.MasterKeys;
 import io.raftkv.application.port.MissingKeyException;
+import io.raftkv.application.port.log.BatchCipher;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.storage.codec;
 
-import io.raftkv.application.port.BatchCodec;
+import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.command.Command;

@@ -1,10 +1,10 @@
 package io.raftkv.adapters.storage.keyring;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
-import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.MasterKeys;
-import io.raftkv.application.port.OfflineMember;
 import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.BatchCipher;
+import io.raftkv.application.port.log.OfflineMember;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,11 +2,11 @@ package io.raftkv.adapters.storage.member;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
-import io.raftkv.application.api.Snapshot;
+import io.raftkv.application.api.admin.Snapshot;
 import io.raftkv.application.port.MissingKeyException;
-import io.raftkv.application.port.StateExport;
-import io.raftkv.domain.state.AppliedState;
-import io.raftkv.domain.state.StateSource;
+import io.raftkv.application.port.backup.StateExport;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.snapshot.StateSource;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

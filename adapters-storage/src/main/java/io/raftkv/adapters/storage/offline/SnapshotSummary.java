@@ -2,7 +2,7 @@ package io.raftkv.adapters.storage.offline;
 
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.state.StateDigest;
+import io.raftkv.domain.hash.StateDigest;
 
 /**
  * The description of a snapshot.
@@ -15,9 +15,10 @@ import io.raftkv.domain.state.StateDigest;
  * @param createdAtMillis the time when the snapshot was begun, in milliseconds since the epoch, by
  *     the node's clock
  */
+@SuppressWarnings("exports") // some methods are public only for other packages of this module
 public record SnapshotSummary(
     long index, long revision, long keys, StateDigest hash, long storeId, long createdAtMillis) {
-  static SnapshotSummary of(SnapshotHeader header) {
+  public static SnapshotSummary of(SnapshotHeader header) {
     return new SnapshotSummary(
         header.view().appliedIndex(),
         header.view().revision(),

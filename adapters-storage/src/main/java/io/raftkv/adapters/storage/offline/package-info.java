@@ -1,6 +1,3 @@
-/**
- * The offline tools, for data folders that no server is using. They verify a folder, show its
- * contents, restore a snapshot, and prepare a folder for a new cluster. Reading changes nothing.
- * The code of a start decides what the tools say about a start.
- */
+/** The types that the results of all offline tools share. */
+@org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.storage.offline;

@@ -5,10 +5,10 @@ import io.raftkv.adapters.storage.segment.SegmentReader;
 import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
 import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
 import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
-import io.raftkv.application.port.ReplicatedState;
 import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.LogEntry;
-import io.raftkv.domain.state.StateLoader;
+import io.raftkv.domain.snapshot.StateLoader;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.hash.AppliedState;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.storage.snapshot;
 
-import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.hash.AppliedState;
 
 /**
  * The description of a snapshot in its header.

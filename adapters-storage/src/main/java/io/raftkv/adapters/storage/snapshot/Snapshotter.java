@@ -2,12 +2,12 @@ package io.raftkv.adapters.storage.snapshot;
 
 import io.raftkv.adapters.storage.disk.NoSpaceException;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.Snapshot;
-import io.raftkv.application.api.SnapshotReply;
-import io.raftkv.application.port.ReplicatedState;
-import io.raftkv.application.port.SnapshotObserver;
-import io.raftkv.domain.state.AppliedState;
-import io.raftkv.domain.state.StateImage;
+import io.raftkv.application.api.admin.Snapshot;
+import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.application.port.log.SnapshotObserver;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.snapshot.StateImage;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;

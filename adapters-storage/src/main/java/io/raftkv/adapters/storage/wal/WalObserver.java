@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.wal;
 
-import io.raftkv.application.port.SnapshotObserver;
-import io.raftkv.application.port.SyncObserver;
+import io.raftkv.application.port.log.SnapshotObserver;
+import io.raftkv.application.port.log.SyncObserver;
 
 /** An observer of the log, for metrics. Called on the log's threads; must not block or throw. */
 public interface WalObserver extends SnapshotObserver, SyncObserver {

@@ -2,11 +2,11 @@ package io.raftkv.adapters.storage.wal;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.api.SnapshotReply;
-import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.port.LogStart;
-import io.raftkv.application.port.ReplicatedLog;
-import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.port.log.LogStart;
+import io.raftkv.application.port.log.ReplicatedLog;
+import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.CommandBatch;
 import java.io.IOException;
 import java.nio.file.Path;

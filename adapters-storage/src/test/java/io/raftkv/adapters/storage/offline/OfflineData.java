@@ -6,33 +6,33 @@ import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.adapters.storage.wal.WalOptions;
 import io.raftkv.adapters.storage.wal.WriteAheadLog;
-import io.raftkv.application.api.SnapshotReply;
-import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.port.LogStart;
-import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.port.log.LogStart;
+import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
-import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
-import io.raftkv.domain.state.Retention;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
 /** Creates data folders on a real disk, with the log of a standalone server. */
-final class OfflineData {
+public final class OfflineData {
   private OfflineData() {}
 
   /**
    * Returns the entry with this number as {@link #fill} writes it: a put with a deadline and a
    * request id, and an identity for the store. The identity in the first entry counts.
    */
-  static CommandBatch batch(long number) {
+  public static CommandBatch batch(long number) {
     return new CommandBatch(
         1_000 + number,
         List.of(
@@ -51,7 +51,7 @@ final class OfflineData {
    *
    * @param snapshotAfter the number of entries after which a snapshot is taken; 0 for no snapshot
    */
-  static AppliedState fill(Path data, int entries, int snapshotAfter) throws IOException {
+  public static AppliedState fill(Path data, int entries, int snapshotAfter) throws IOException {
     WriteAheadLog log =
         new WriteAheadLog(
             data,
@@ -75,7 +75,7 @@ final class OfflineData {
   }
 
   /** Starts the log and returns the recovered state. */
-  static AppliedState start(Path data) throws IOException {
+  public static AppliedState start(Path data) throws IOException {
     return fill(data, 0, 0);
   }
 }

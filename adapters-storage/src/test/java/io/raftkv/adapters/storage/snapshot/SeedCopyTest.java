@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
 import io.raftkv.domain.command.Command;
-import io.raftkv.domain.state.AppliedState;
-import io.raftkv.domain.state.StateCheck;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.snapshot.StateCheck;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,10 +2,10 @@ package io.raftkv.adapters.storage.wal;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
 import io.raftkv.adapters.storage.disk.SimulatedDisk;
-import io.raftkv.application.api.SnapshotReply;
-import io.raftkv.application.port.ReplicatedState;
+import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.domain.command.CommandBatch;
-import io.raftkv.domain.state.AppliedState;
+import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

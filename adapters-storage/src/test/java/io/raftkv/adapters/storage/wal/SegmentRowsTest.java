@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.raftkv.adapters.storage.segment.SegmentBytes;
 import io.raftkv.adapters.storage.segment.SegmentFile;
-import io.raftkv.application.port.LogStart;
+import io.raftkv.application.port.log.LogStart;
 import java.io.IOException;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.wal;
 
 import io.raftkv.adapters.storage.cipher.DataKeys;
-import io.raftkv.application.port.ReplicatedLog;
+import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.testkit.ReplicatedLogContract;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,6 +1,6 @@
 package io.raftkv.application.shard.host;
 
-import io.raftkv.domain.state.Retention;
+import io.raftkv.domain.mvcc.Retention;
 
 /**
  * The id of a node, and the memory that it has for its groups.

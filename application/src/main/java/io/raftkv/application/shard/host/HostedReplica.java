@@ -2,8 +2,8 @@ package io.raftkv.application.shard.host;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.group.Group;
-import io.raftkv.application.port.LogStart;
 import io.raftkv.application.port.ServerLog;
+import io.raftkv.application.port.log.LogStart;
 import io.raftkv.domain.shard.Shard;
 import java.io.IOException;
 import java.time.Duration;

@@ -16,12 +16,12 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import io.raftkv.application.group.Group;
-import io.raftkv.application.port.LogStart;
-import io.raftkv.application.visit.ShardTransport;
+import io.raftkv.application.port.log.LogStart;
+import io.raftkv.application.shard.rpc.ShardTransport;
 import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardMap;
-import io.raftkv.domain.state.Retention;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

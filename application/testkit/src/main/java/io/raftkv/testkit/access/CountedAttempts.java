@@ -1,7 +1,7 @@
 package io.raftkv.testkit.access;
 
 import io.raftkv.application.api.Origin;
-import io.raftkv.application.port.AttemptLimiter;
+import io.raftkv.application.port.auth.AttemptLimiter;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,6 +1,6 @@
 package io.raftkv.testkit.access;
 
-import io.raftkv.application.port.Tokens;
+import io.raftkv.application.port.auth.Tokens;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package io.raftkv.testkit.access;
 
-import io.raftkv.application.port.Passwords;
+import io.raftkv.application.port.auth.Passwords;
 import java.util.concurrent.CompletableFuture;
 
 /** Uses each password as its own hash, for speed. Thread-safe. */

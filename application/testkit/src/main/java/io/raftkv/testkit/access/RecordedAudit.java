@@ -1,7 +1,7 @@
 package io.raftkv.testkit.access;
 
-import io.raftkv.application.port.AuditEvent;
-import io.raftkv.application.port.AuditLog;
+import io.raftkv.application.port.auth.AuditEvent;
+import io.raftkv.application.port.auth.AuditLog;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 

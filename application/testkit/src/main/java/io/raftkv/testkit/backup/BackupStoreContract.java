@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.raftkv.application.port.BackupStore;
-import io.raftkv.application.port.BackupStore.Stored;
+import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.application.port.backup.BackupStore.Stored;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;

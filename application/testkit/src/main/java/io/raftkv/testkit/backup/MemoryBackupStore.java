@@ -1,6 +1,6 @@
 package io.raftkv.testkit.backup;
 
-import io.raftkv.application.port.BackupStore;
+import io.raftkv.application.port.backup.BackupStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.FileNotFoundException;

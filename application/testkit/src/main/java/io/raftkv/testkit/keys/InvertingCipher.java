@@ -1,7 +1,7 @@
 package io.raftkv.testkit.keys;
 
-import io.raftkv.application.port.BatchCipher;
 import io.raftkv.application.port.MissingKeyException;
+import io.raftkv.application.port.log.BatchCipher;
 import java.nio.ByteBuffer;
 
 /**

@@ -3,6 +3,12 @@ package io.raftkv.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.Await;
+import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.ClusterProcesses;
+import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.NodeClient;
+import io.raftkv.system.harness.NodeResponse;
 import io.raftkv.system.monitoring.Exposition;
 import java.io.IOException;
 import java.time.Duration;

@@ -4,6 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.Await;
+import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.ClusterProcesses;
+import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.Fields;
+import io.raftkv.system.harness.NodeResponse;
+import io.raftkv.system.load.FreshnessProbe;
+import io.raftkv.system.load.SteadyWriter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

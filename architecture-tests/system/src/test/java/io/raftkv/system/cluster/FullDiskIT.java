@@ -3,6 +3,12 @@ package io.raftkv.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.Await;
+import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.ClusterProcesses;
+import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.NodeResponse;
+import io.raftkv.system.network.Loopback;
 import io.raftkv.testkit.SmallDisk;
 import java.nio.file.Files;
 import java.nio.file.Path;

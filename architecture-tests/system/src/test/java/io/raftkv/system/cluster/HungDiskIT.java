@@ -5,6 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.Await;
+import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.ClusterProcesses;
+import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.NodeResponse;
+import io.raftkv.system.load.SteadyWriter;
+import io.raftkv.system.network.Loopback;
 import io.raftkv.testkit.SmallDisk;
 import java.io.IOException;
 import java.util.List;

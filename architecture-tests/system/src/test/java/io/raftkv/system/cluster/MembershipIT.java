@@ -3,6 +3,12 @@ package io.raftkv.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.Await;
+import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.ClusterProcesses;
+import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.NodeResponse;
+import io.raftkv.system.network.Loopback;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,7 +3,15 @@ package io.raftkv.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.system.cluster.NetworkNamespaces.Loss;
+import io.raftkv.system.harness.Await;
+import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.ClusterProcesses;
+import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.Fields;
+import io.raftkv.system.load.FreshnessProbe;
+import io.raftkv.system.load.SteadyWriter;
+import io.raftkv.system.network.NetworkNamespaces;
+import io.raftkv.system.network.NetworkNamespaces.Loss;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

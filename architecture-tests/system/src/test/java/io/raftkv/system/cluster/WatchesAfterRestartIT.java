@@ -3,7 +3,12 @@ package io.raftkv.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.raftkv.system.cluster.EventLines.Event;
+import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.ClusterProcesses;
+import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.EventLines;
+import io.raftkv.system.harness.EventLines.Event;
+import io.raftkv.system.harness.NodeResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

@@ -1,6 +1,3 @@
-/**
- * Tests of clusters of real server processes: faults, the clients' requests meanwhile, and checks
- * of the answers.
- */
+/** Tests of clusters: creation, members, failover, partitions and failing disks. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.system.cluster;

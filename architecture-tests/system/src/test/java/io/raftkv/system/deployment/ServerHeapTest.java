@@ -3,7 +3,7 @@ package io.raftkv.system.deployment;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.domain.state.MemoryEstimate;
+import io.raftkv.domain.mvcc.MemoryEstimate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

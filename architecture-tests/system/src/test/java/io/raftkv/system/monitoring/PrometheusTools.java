@@ -1,6 +1,6 @@
 package io.raftkv.system.monitoring;
 
-import io.raftkv.system.process.Programs;
+import io.raftkv.system.harness.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,7 +3,9 @@ package io.raftkv.system.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.system.process.ServerClient.Reply;
+import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.harness.ServerClient.Reply;
+import io.raftkv.system.harness.ServerProcess;
 import io.raftkv.testkit.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,6 +3,9 @@ package io.raftkv.system.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.backup.SavedState;
+import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.harness.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,6 +1,7 @@
 package io.raftkv.system.process;
 
-import io.raftkv.system.process.ServerClient.Reply;
+import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.harness.ServerClient.Reply;
 import java.io.IOException;
 import java.net.URI;
 import java.util.LinkedHashMap;

@@ -4,6 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.system.harness.Distribution;
+import io.raftkv.system.harness.Programs;
+import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.harness.ServerProcess;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.net.InetAddress;

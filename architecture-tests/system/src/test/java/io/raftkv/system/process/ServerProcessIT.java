@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.raftkv.system.cluster.MayRunAgain;
+import io.raftkv.system.harness.MayRunAgain;
+import io.raftkv.system.harness.ServerProcess;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

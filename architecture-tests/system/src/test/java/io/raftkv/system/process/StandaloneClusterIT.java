@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.bootstrap.config.NodeVersion;
-import io.raftkv.system.cluster.MayRunAgain;
+import io.raftkv.system.harness.MayRunAgain;
+import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.harness.ServerProcess;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

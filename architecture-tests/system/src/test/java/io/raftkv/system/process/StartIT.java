@@ -4,7 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.system.cluster.MayRunAgain;
+import io.raftkv.system.harness.MayRunAgain;
+import io.raftkv.system.harness.ServerProcess;
 import io.raftkv.testkit.LoopbackPort;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -3,7 +3,8 @@ package io.raftkv.system.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.system.cluster.MayRunAgain;
+import io.raftkv.system.harness.MayRunAgain;
+import io.raftkv.system.harness.ServerProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -7,13 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.adapters.raft.StartMode;
+import io.raftkv.adapters.raft.options.StartMode;
 import io.raftkv.adapters.storage.member.MemberSnapshots;
-import io.raftkv.application.api.Cluster.ChangeReply;
-import io.raftkv.application.api.Cluster.JoinRequest;
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.port.LogStart;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.port.log.LogStart;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;

@@ -3,12 +3,12 @@ package io.raftkv.system.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.adapters.raft.PeerNetwork;
-import io.raftkv.adapters.raft.StartMode;
-import io.raftkv.application.api.Cluster.ChangeReply;
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.LeaseReply;
-import io.raftkv.application.api.Leases;
+import io.raftkv.adapters.raft.network.PeerNetwork;
+import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.LeaseReply;
+import io.raftkv.application.api.kv.Leases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
-import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.port.BatchCodec;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;

@@ -1,9 +1,9 @@
 package io.raftkv.system.raft;
 
 import io.raftkv.adapters.storage.codec.StorageBatchCodec;
-import io.raftkv.application.port.BatchCodec;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.log.BatchCodec;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Outcome;

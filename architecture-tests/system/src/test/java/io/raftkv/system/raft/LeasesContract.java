@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.LeaseReply;
-import io.raftkv.application.api.Leases;
-import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.ReadReply;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.LeaseReply;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;

@@ -2,10 +2,10 @@ package io.raftkv.system.raft;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.raftkv.adapters.raft.StartMode;
-import io.raftkv.application.api.Cluster.ChangeReply;
-import io.raftkv.application.api.Cluster.JoinRequest;
-import io.raftkv.application.port.AppendReply;
+import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
+import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;

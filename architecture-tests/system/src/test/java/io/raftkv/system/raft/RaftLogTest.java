@@ -1,8 +1,8 @@
 package io.raftkv.system.raft;
 
-import io.raftkv.adapters.raft.PeerNetwork;
-import io.raftkv.adapters.raft.StartMode;
-import io.raftkv.application.port.ReplicatedLog;
+import io.raftkv.adapters.raft.network.PeerNetwork;
+import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.application.port.log.ReplicatedLog;
 import io.raftkv.testkit.ReplicatedLogContract;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.adapters.raft.RaftGroup;
-import io.raftkv.application.port.AppendReply;
-import io.raftkv.application.port.LogStart;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.port.log.LogStart;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.command.Precondition;

@@ -6,7 +6,7 @@ import io.github.bucket4j.Bandwidth;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.TimeMeter;
 import io.raftkv.application.api.Origin;
-import io.raftkv.application.port.AttemptLimiter;
+import io.raftkv.application.port.auth.AttemptLimiter;
 import io.raftkv.domain.access.User;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.access;
 
-import io.raftkv.application.port.Tokens;
+import io.raftkv.application.port.auth.Tokens;
 import io.raftkv.domain.access.AuthEnabled;
 import io.raftkv.domain.access.AuthState;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.access;
 
-import io.raftkv.application.port.Passwords;
+import io.raftkv.application.port.auth.Passwords;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import com.auth0.jwt.interfaces.Claim;
 import com.auth0.jwt.interfaces.DecodedJWT;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.raftkv.application.port.Tokens;
+import io.raftkv.application.port.auth.Tokens;
 import io.raftkv.domain.access.Role;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.audit;
 
-import io.raftkv.application.port.AuditEvent;
+import io.raftkv.application.port.auth.AuditEvent;
 import java.time.InstantSource;
 
 /**

@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.audit;
 
-import io.raftkv.application.port.AuditEvent;
-import io.raftkv.application.port.AuditLog;
+import io.raftkv.application.port.auth.AuditEvent;
+import io.raftkv.application.port.auth.AuditLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.port.Tokens.Claims;
+import io.raftkv.application.port.auth.Tokens.Claims;
 import io.raftkv.domain.access.Role;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

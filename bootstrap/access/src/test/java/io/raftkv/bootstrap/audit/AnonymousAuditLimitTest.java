@@ -3,8 +3,8 @@ package io.raftkv.bootstrap.audit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.raftkv.application.port.AuditEvent;
-import io.raftkv.application.port.AuditEvent.Verdict;
+import io.raftkv.application.port.auth.AuditEvent;
+import io.raftkv.application.port.auth.AuditEvent.Verdict;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;

@@ -1,18 +1,18 @@
 package io.raftkv.benchmarks.micro;
 
 import io.raftkv.adapters.storage.wal.WalObserver;
-import io.raftkv.application.access.AdminBootstrap;
 import io.raftkv.application.access.ApiKeyUsage;
 import io.raftkv.application.access.TenantQuotas;
 import io.raftkv.application.access.UserAuth;
-import io.raftkv.application.api.AuthReply;
-import io.raftkv.application.api.Credentials;
+import io.raftkv.application.account.AdminBootstrap;
 import io.raftkv.application.api.Origin;
-import io.raftkv.application.port.AuditLog;
-import io.raftkv.application.port.AuthObserver;
-import io.raftkv.application.port.ReadBarrier;
-import io.raftkv.application.port.Tokens;
-import io.raftkv.application.service.ReadGate;
+import io.raftkv.application.api.auth.AuthReply;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.auth.AuditLog;
+import io.raftkv.application.port.auth.AuthObserver;
+import io.raftkv.application.port.auth.Tokens;
+import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.benchmarks.store.StandaloneStore;

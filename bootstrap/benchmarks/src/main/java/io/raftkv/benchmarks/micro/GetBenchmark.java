@@ -1,8 +1,8 @@
 package io.raftkv.benchmarks.micro;
 
 import io.raftkv.adapters.storage.wal.WalObserver;
-import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.ReadReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.benchmarks.store.Dataset;
 import io.raftkv.benchmarks.store.StandaloneStore;
 import io.raftkv.benchmarks.store.WorkFolder;

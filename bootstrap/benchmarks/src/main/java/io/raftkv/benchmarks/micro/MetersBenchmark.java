@@ -2,9 +2,9 @@ package io.raftkv.benchmarks.micro;
 
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.raftkv.adapters.storage.wal.WalObserver;
-import io.raftkv.application.api.KeyValueStore;
-import io.raftkv.application.api.ReadConsistency;
-import io.raftkv.application.api.ReadReply;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.benchmarks.store.Dataset;
 import io.raftkv.benchmarks.store.StandaloneStore;
 import io.raftkv.benchmarks.store.WorkFolder;

@@ -1,9 +1,9 @@
 package io.raftkv.benchmarks.micro;
 
 import io.raftkv.adapters.storage.wal.WalObserver;
-import io.raftkv.application.api.PageQuery;
-import io.raftkv.application.api.PageReply;
-import io.raftkv.application.api.ReadConsistency;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.benchmarks.store.Dataset;
 import io.raftkv.benchmarks.store.StandaloneStore;
 import io.raftkv.benchmarks.store.WorkFolder;

@@ -7,7 +7,7 @@ import io.raftkv.adapters.storage.wal.WalObserver;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.benchmarks.store.StandaloneStore;
 import io.raftkv.benchmarks.store.WorkFolder;
-import io.raftkv.domain.state.StateImage;
+import io.raftkv.domain.snapshot.StateImage;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -1,7 +1,7 @@
 package io.raftkv.benchmarks.snapshot;
 
 import io.raftkv.adapters.storage.wal.WalObserver;
-import io.raftkv.application.api.SnapshotReply;
+import io.raftkv.application.api.admin.SnapshotReply;
 import io.raftkv.benchmarks.report.Effort;
 import io.raftkv.benchmarks.report.Figure;
 import io.raftkv.benchmarks.report.Latencies;

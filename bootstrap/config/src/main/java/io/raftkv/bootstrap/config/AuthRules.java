@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.config;
 
-import io.raftkv.application.port.Passwords;
+import io.raftkv.application.port.auth.Passwords;
 import java.nio.charset.StandardCharsets;
 
 /** The rules between the settings of access control. */

@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.config;
 
-import io.raftkv.bootstrap.fault.IoReason;
+import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

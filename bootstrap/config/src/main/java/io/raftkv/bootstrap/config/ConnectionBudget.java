@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.config;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.raftkv.adapters.http.HttpEndpoint;
-import io.raftkv.adapters.raft.PeerNetwork;
+import io.raftkv.adapters.raft.network.PeerNetwork;
 import java.lang.management.ManagementFactory;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.raftkv.bootstrap.config;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
-import io.raftkv.domain.state.MemoryEstimate;
+import io.raftkv.domain.mvcc.MemoryEstimate;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 

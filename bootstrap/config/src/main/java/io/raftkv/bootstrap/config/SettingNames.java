@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.config;
 
-import io.raftkv.application.edge.DidYouMean;
+import io.raftkv.application.syntax.DidYouMean;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

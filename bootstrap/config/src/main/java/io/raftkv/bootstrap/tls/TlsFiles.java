@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.tls;
 
-import io.raftkv.bootstrap.fault.IoReason;
+import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,5 +1,13 @@
 package io.raftkv.client.cli;
 
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.context.CommandModel;
+import io.raftkv.client.cli.context.PasswordSource;
+import io.raftkv.client.cli.io.CheckedOutput;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.FileErrors;
+import io.raftkv.client.cli.shell.ShellCommand;
+import io.raftkv.client.cli.shell.ShellLines;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -19,7 +27,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 public final class KvCli {
   private final CliContext cli;
 
-  KvCli(CliContext cli) {
+  public KvCli(CliContext cli) {
     this.cli = cli;
   }
 
@@ -68,7 +76,7 @@ public final class KvCli {
   }
 
   /** Runs one command and returns its exit code. */
-  int run(String... arguments) {
+  public int run(String... arguments) {
     List<String> words = withHelp(List.of(arguments));
     CommandLine line = root();
     Subcommands.addFor(this, line, words);
@@ -108,7 +116,7 @@ public final class KvCli {
    * Creates the commands. An option that was set before this call keeps its value for all lines of
    * a shell. An option that is set on one line is reset before the next line.
    */
-  CommandLine commands() {
+  public CommandLine commands() {
     CommandLine line = commandsForCompletion();
     hideInherited(line);
     return line;
@@ -216,7 +224,7 @@ public final class KvCli {
     return inherited;
   }
 
-  CliContext context() {
+  public CliContext context() {
     return cli;
   }
 }

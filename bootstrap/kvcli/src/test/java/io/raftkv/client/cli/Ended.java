@@ -1,5 +1,7 @@
 package io.raftkv.client.cli;
 
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.context.PasswordSource;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -8,16 +10,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** The result of a run of kvcli inside the test's own process. */
-record Ended(int code, String out, String err) {
-  static Ended of(Map<String, String> environment, String... arguments) {
+public record Ended(int code, String out, String err) {
+  public static Ended of(Map<String, String> environment, String... arguments) {
     return of(new ByteArrayInputStream(new byte[0]), environment, arguments);
   }
 
-  static Ended of(InputStream in, Map<String, String> environment, String... arguments) {
+  public static Ended of(InputStream in, Map<String, String> environment, String... arguments) {
     return of(in, question -> null, environment, arguments);
   }
 
-  static Ended of(
+  public static Ended of(
       InputStream in,
       PasswordSource.Prompt prompt,
       Map<String, String> environment,

@@ -3,6 +3,9 @@ package io.raftkv.client.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.transport.CannedServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

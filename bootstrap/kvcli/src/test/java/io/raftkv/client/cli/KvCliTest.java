@@ -7,6 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.raftkv.client.RetryPolicy;
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.CheckedOutput;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.transport.CannedServer;
+import io.raftkv.client.cli.transport.GrpcErrors;
+import io.raftkv.client.cli.transport.GrpcKeys;
 import io.raftkv.client.testing.FakeRaftKv;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

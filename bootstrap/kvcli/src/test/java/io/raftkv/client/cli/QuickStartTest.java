@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.JsonText;
+import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.transport.CannedServer;
+import io.raftkv.client.cli.transport.HttpKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -26,7 +31,7 @@ final class QuickStartTest {
           "sun.security.ssl.SSLContextImpl",
           "java.lang.runtime.SwitchBootstraps ",
           "$Proxy",
-          "io.raftkv.client.cli.UserCommands$",
+          "io.raftkv.client.cli.command.auth.UserCommands$",
           "io.grpc.netty.",
           "org.jline.reader.impl.");
 

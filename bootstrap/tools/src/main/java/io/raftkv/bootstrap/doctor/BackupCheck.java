@@ -2,11 +2,11 @@ package io.raftkv.bootstrap.doctor;
 
 import io.raftkv.adapters.backup.BackupLocation;
 import io.raftkv.application.backup.BackupName;
-import io.raftkv.application.port.BackupStore;
+import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.bootstrap.config.BackupSettings;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EncryptionSettings;
-import io.raftkv.bootstrap.fault.IoReason;
+import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

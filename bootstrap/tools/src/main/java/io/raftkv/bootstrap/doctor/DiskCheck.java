@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.doctor;
 
-import io.raftkv.bootstrap.fault.IoReason;
+import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

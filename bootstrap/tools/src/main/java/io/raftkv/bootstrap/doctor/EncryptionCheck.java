@@ -8,7 +8,7 @@ import io.raftkv.application.port.UnreadableBytesException;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.EncryptionSettings;
 import io.raftkv.bootstrap.config.Settings;
-import io.raftkv.bootstrap.fault.IoReason;
+import io.raftkv.bootstrap.problem.IoReason;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

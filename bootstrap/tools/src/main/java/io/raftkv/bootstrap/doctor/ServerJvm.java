@@ -1,6 +1,6 @@
 package io.raftkv.bootstrap.doctor;
 
-import io.raftkv.domain.state.MemoryEstimate;
+import io.raftkv.domain.mvcc.MemoryEstimate;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

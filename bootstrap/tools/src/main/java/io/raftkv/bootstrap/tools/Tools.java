@@ -2,6 +2,18 @@ package io.raftkv.bootstrap.tools;
 
 import io.raftkv.adapters.storage.offline.IoErrors;
 import io.raftkv.bootstrap.config.NodeVersion;
+import io.raftkv.bootstrap.tools.backup.BackupsCommand;
+import io.raftkv.bootstrap.tools.backup.DrillCommand;
+import io.raftkv.bootstrap.tools.backup.ExportCommand;
+import io.raftkv.bootstrap.tools.backup.RestoreCommand;
+import io.raftkv.bootstrap.tools.context.ShellTerminals;
+import io.raftkv.bootstrap.tools.context.ToolContext;
+import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.bootstrap.tools.dump.DumpCommand;
+import io.raftkv.bootstrap.tools.folder.MigrateCommand;
+import io.raftkv.bootstrap.tools.folder.RecoverCommand;
+import io.raftkv.bootstrap.tools.folder.VerifyCommand;
+import io.raftkv.bootstrap.tools.server.LocalServer;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

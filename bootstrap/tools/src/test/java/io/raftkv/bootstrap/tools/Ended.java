@@ -1,5 +1,7 @@
 package io.raftkv.bootstrap.tools;
 
+import io.raftkv.bootstrap.tools.context.ToolContext;
+import io.raftkv.bootstrap.tools.server.LocalServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -4,6 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.adapters.grpc.etcd.call.ScriptedClient;
+import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
+import io.raftkv.adapters.grpc.etcd.kv.RangeReads;
+import io.raftkv.adapters.grpc.etcd.lease.EtcdElectionService;
+import io.raftkv.adapters.grpc.etcd.lease.EtcdLeaseService;
 import io.raftkv.protocol.etcd.CampaignRequest;
 import io.raftkv.protocol.etcd.ElectionGrpc;
 import io.raftkv.protocol.etcd.LeaderKey;

@@ -9,6 +9,8 @@ import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;
 import io.grpc.StatusRuntimeException;
+import io.raftkv.adapters.grpc.etcd.call.EtcdMethodRules;
+import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
 import io.raftkv.protocol.etcd.AuthGrpc;
 import io.raftkv.protocol.etcd.CampaignRequest;
 import io.raftkv.protocol.etcd.CampaignResponse;

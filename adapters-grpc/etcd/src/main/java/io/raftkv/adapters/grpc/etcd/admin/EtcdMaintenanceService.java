@@ -1,0 +1,219 @@
+package io.raftkv.adapters.grpc.etcd.admin;
+
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
+import io.raftkv.adapters.grpc.etcd.call.EtcdVersion;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.application.admission.StatusFilter;
+import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.problem.Problems;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.protocol.etcd.AlarmMember;
+import io.raftkv.protocol.etcd.AlarmRequest;
+import io.raftkv.protocol.etcd.AlarmResponse;
+import io.raftkv.protocol.etcd.AlarmType;
+import io.raftkv.protocol.etcd.DefragmentRequest;
+import io.raftkv.protocol.etcd.DefragmentResponse;
+import io.raftkv.protocol.etcd.DowngradeRequest;
+import io.raftkv.protocol.etcd.DowngradeResponse;
+import io.raftkv.protocol.etcd.HashKVRequest;
+import io.raftkv.protocol.etcd.HashKVResponse;
+import io.raftkv.protocol.etcd.HashRequest;
+import io.raftkv.protocol.etcd.HashResponse;
+import io.raftkv.protocol.etcd.MaintenanceGrpc;
+import io.raftkv.protocol.etcd.MoveLeaderRequest;
+import io.raftkv.protocol.etcd.MoveLeaderResponse;
+import io.raftkv.protocol.etcd.SnapshotRequest;
+import io.raftkv.protocol.etcd.SnapshotResponse;
+import io.raftkv.protocol.etcd.StatusRequest;
+import io.raftkv.protocol.etcd.StatusResponse;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The status of a node, its alarms, and copies of the whole store. */
+public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
+  /** The compaction of a hash that covers only the newest version of each key. */
+  private static final long NO_COMPACTION = -1;
+
+  private final ResponseHeaders heads;
+  private final UseCases useCases;
+  private final FullScan store;
+
+  public EtcdMaintenanceService(ResponseHeaders heads, UseCases useCases, FullScan store) {
+    this.heads = heads;
+    this.useCases = useCases;
+    this.store = store;
+  }
+
+  @Override
+  public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
+    EtcdResponder.of(
+        client,
+        heads.atHome(
+            ReadConsistency.STALE,
+            caller -> CompletableFuture.completedFuture(status(caller.figures()))));
+  }
+
+  private StatusResponse status(StatusFilter figures) {
+    Leadership leadership = figures.of(useCases.cluster().leadership());
+    StatusFilter.Memory memory = figures.memory(useCases.node().statistics(), useCases.shards());
+    long bytes = Math.max(1, memory.bytes());
+    StatusResponse.Builder status =
+        StatusResponse.newBuilder()
+            .setHeader(heads.now())
+            .setVersion(EtcdVersion.API)
+            .setStorageVersion(EtcdVersion.API)
+            .setDbSize(bytes)
+            .setDbSizeInUse(bytes)
+            .setDbSizeQuota(memory.quotaBytes())
+            .setRaftIndex(shownIndex(leadership.commitIndex()))
+            .setRaftTerm(heads.term())
+            .setRaftAppliedIndex(shownIndex(leadership.appliedIndex()));
+    String leader = leadership.leaderId();
+    if (leader == null) {
+      status.addErrors("etcdserver: no leader");
+    } else {
+      status.setLeader(ResponseHeaders.id(leader));
+    }
+    NodeCondition condition = figures.of(useCases.node().condition());
+    if (condition != null) {
+      condition.alarms().forEach(alarm -> status.addErrors(alarm.message()));
+    }
+    return status.build();
+  }
+
+  /** Returns an index as etcd counts, whose log begins at 1. Our log begins at 0. */
+  private static long shownIndex(long index) {
+    return index + 1;
+  }
+
+  @Override
+  public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> client) {
+    if (request.getAction() == AlarmRequest.AlarmAction.ACTIVATE) {
+      EtcdClusterService.refuse(client, "nodes raise their alarms by themselves");
+      return;
+    }
+    // An alarm ends as soon as its reason is gone, so there is nothing to do for DEACTIVATE.
+    EtcdResponder.of(
+        client,
+        heads.atHome(
+            ReadConsistency.STALE,
+            _ -> CompletableFuture.completedFuture(alarms(request.getAlarm()))));
+  }
+
+  private AlarmResponse alarms(AlarmType asked) {
+    AlarmResponse.Builder response = AlarmResponse.newBuilder().setHeader(heads.now());
+    List<Cluster.Member> members = useCases.cluster().lastReported();
+    for (Cluster.Member member : members) {
+      add(response, asked, ResponseHeaders.id(member.id()), member.condition());
+    }
+    if (members.isEmpty()) { // the node runs alone
+      add(response, asked, heads.memberId(), useCases.node().condition());
+    }
+    return response.build();
+  }
+
+  private static void add(
+      AlarmResponse.Builder response,
+      AlarmType asked,
+      long member,
+      @org.jspecify.annotations.Nullable NodeCondition condition) {
+    if (condition == null) {
+      return;
+    }
+    for (var alarm : condition.alarms()) {
+      AlarmType type =
+          switch (alarm.code()) {
+            case "store_full" -> AlarmType.NOSPACE;
+            case "state_differs" -> AlarmType.CORRUPT;
+            default -> AlarmType.NONE; // etcd has no such alarm
+          };
+      if (type != AlarmType.NONE && (asked == AlarmType.NONE || asked == type)) {
+        response.addAlarms(AlarmMember.newBuilder().setMemberID(member).setAlarm(type));
+      }
+    }
+  }
+
+  /** Takes a snapshot, after which the node deletes the log before it. */
+  @Override
+  public void defragment(DefragmentRequest request, StreamObserver<DefragmentResponse> client) {
+    EtcdResponder.of(
+        client,
+        _ ->
+            useCases
+                .snapshots()
+                .take()
+                .thenApply(
+                    reply ->
+                        switch (reply) {
+                          case SnapshotReply.Taken _ -> DefragmentResponse.getDefaultInstance();
+                          case SnapshotReply.Refused(var why) ->
+                              throw new EtcdException(EtcdErrors.of(why));
+                          case SnapshotReply.Failed(String reason) ->
+                              throw new EtcdException(
+                                  EtcdErrors.of(Problems.snapshotFailed(reason)));
+                        }));
+  }
+
+  @Override
+  public void hash(HashRequest request, StreamObserver<HashResponse> client) {
+    EtcdResponder.of(
+        client,
+        caller ->
+            store
+                .read(caller, 0)
+                .thenApply(
+                    page ->
+                        HashResponse.newBuilder()
+                            .setHeader(heads.of(caller, KeyRange.ALL).at(page.currentRevision()))
+                            .setHash(FullScan.hash(page))
+                            .build()));
+  }
+
+  @Override
+  public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> client) {
+    EtcdResponder.of(
+        client,
+        caller ->
+            store
+                .read(caller, request.getRevision())
+                .thenApply(
+                    page ->
+                        HashKVResponse.newBuilder()
+                            .setHeader(heads.of(caller, KeyRange.ALL).at(page.currentRevision()))
+                            .setHash(FullScan.hash(page))
+                            .setHashRevision(ResponseHeaders.shown(page.storeRevision()))
+                            .setCompactRevision(NO_COMPACTION)
+                            .build()));
+  }
+
+  @Override
+  public void snapshot(SnapshotRequest request, StreamObserver<SnapshotResponse> client) {
+    store.send(client);
+  }
+
+  @Override
+  public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> client) {
+    EtcdResponder.of(
+        client,
+        _ ->
+            EtcdClusterService.change(
+                    useCases.cluster(),
+                    request.getTargetID(),
+                    EtcdErrors.BAD_TRANSFEREE,
+                    Cluster::transfer)
+                .thenApply(_ -> MoveLeaderResponse.newBuilder().setHeader(heads.now()).build()));
+  }
+
+  @Override
+  public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> client) {
+    EtcdClusterService.refuse(client, "this is no etcd; docs/upgrades.md tells how to go back");
+  }
+}

@@ -1,0 +1,152 @@
+package io.raftkv.adapters.grpc.etcd.admin;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.CallContext;
+import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.adapters.grpc.etcd.lease.EtcdLeaseService;
+import io.raftkv.application.admission.Admission;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.snapshot.MergedState;
+import io.raftkv.protocol.etcd.SnapshotResponse;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/** Reads of all keys at one revision. */
+public final class FullScan {
+  private final ResponseHeaders heads;
+  private final Executor scans;
+
+  public FullScan(ResponseHeaders heads, Executor scans) {
+    this.heads = heads;
+    this.scans = scans;
+  }
+
+  /**
+   * Reads all keys. The result refers to the values and does not copy them.
+   *
+   * @param revision a revision of etcd; 0 for the current one
+   */
+  CompletableFuture<PageReply.Page> read(Admission.Granted caller, long revision) {
+    PageQuery query =
+        new PageQuery(
+            List.of(KeyRange.ALL),
+            revision <= 1 ? 0 : ResponseHeaders.ours(revision),
+            false,
+            Integer.MAX_VALUE,
+            Long.MAX_VALUE,
+            ReadConsistency.LINEARIZABLE);
+    return CompletableFuture.runAsync(() -> {}, scans)
+        .thenCompose(_ -> caller.store().scan(query))
+        .thenApply(
+            reply ->
+                switch (reply) {
+                  case PageReply.Page page -> page;
+                  case ReadFailure failure -> throw new EtcdException(EtcdErrors.of(failure));
+                });
+  }
+
+  /** Returns a hash that is equal on all nodes at the same revision. */
+  static int hash(PageReply.Page page) {
+    CRC32C hash = new CRC32C();
+    ByteBuffer numbers = ByteBuffer.allocate(5 * Long.BYTES);
+    for (KeyEntry entry : page.entries()) {
+      var versioned = entry.versioned();
+      hash.update(entry.key().asReadOnlyBuffer());
+      hash.update(versioned.value().asReadOnlyBuffer());
+      numbers
+          .clear()
+          .putLong(entry.key().size())
+          .putLong(versioned.version())
+          .putLong(versioned.createRevision())
+          .putLong(versioned.modRevision())
+          .putLong(versioned.lease())
+          .flip();
+      hash.update(numbers);
+    }
+    return (int) hash.getValue();
+  }
+
+  /**
+   * Returns the leases for a snapshot. Each lease of a key is among them, since a key without its
+   * lease would be left out by an import, and would never expire in etcd.
+   *
+   * @param before the leases before the keys were read
+   * @param after the leases after the keys were read
+   * @param withUnused whether to keep leases without keys, which may belong to other users
+   */
+  static List<Leases.Held> leasesOf(
+      List<KeyEntry> keys, List<Leases.Held> before, List<Leases.Held> after, boolean withUnused) {
+    Map<Long, Leases.Held> known = new HashMap<>();
+    Stream.concat(before.stream(), after.stream()).forEach(lease -> known.put(lease.id(), lease));
+    Map<Long, Leases.Held> kept = new TreeMap<>();
+    if (withUnused) {
+      after.forEach(lease -> kept.put(lease.id(), lease));
+    }
+    Duration time = Duration.ofMillis(MergedState.UNKNOWN_LEASE_MILLIS);
+    keys.stream()
+        .map(entry -> entry.versioned().lease())
+        .filter(id -> id != Command.NO_LEASE)
+        .forEach(id -> kept.put(id, known.getOrDefault(id, new Leases.Held(id, time, time))));
+    return List.copyOf(kept.values());
+  }
+
+  private CompletableFuture<Void> start(
+      SnapshotStream stream, Admission.Granted caller, List<Leases.Held> before) {
+    return read(caller, 0)
+        .thenCompose(
+            page ->
+                EtcdLeaseService.all(caller.store().leases())
+                    .thenAcceptAsync(
+                        after ->
+                            stream.start(
+                                SnapshotFile.of(
+                                    page,
+                                    leasesOf(
+                                        page.entries(), before, after, caller.reachesAllKeys()),
+                                    heads.term()),
+                                heads.of(caller, KeyRange.ALL).at(page.storeRevision())),
+                        scans));
+  }
+
+  /** Sends the store as a file of etcd. */
+  void send(StreamObserver<SnapshotResponse> observer) {
+    ServerCallStreamObserver<SnapshotResponse> client =
+        (ServerCallStreamObserver<SnapshotResponse>) observer;
+    SnapshotStream stream = new SnapshotStream(client, scans);
+    client.setOnCancelHandler(() -> {});
+    client.setOnReadyHandler(stream::ready);
+    CallContext.CURRENT
+        .get()
+        .enter(
+            caller -> {
+              var _ =
+                  EtcdLeaseService.all(caller.store().leases())
+                      .thenCompose(before -> start(stream, caller, before))
+                      .exceptionally(
+                          fault -> {
+                            client.onError(EtcdResponder.statusOf(fault).asRuntimeException());
+                            return null;
+                          });
+            },
+            why -> client.onError(why.asRuntimeException()));
+  }
+}

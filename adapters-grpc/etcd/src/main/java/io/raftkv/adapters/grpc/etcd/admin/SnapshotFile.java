@@ -1,0 +1,122 @@
+package io.raftkv.adapters.grpc.etcd.admin;
+
+import com.google.protobuf.ByteString;
+import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.protocol.etcd.KeyValue;
+import io.raftkv.protocol.etcd.Lease;
+import java.nio.ByteBuffer;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The store as a snapshot of etcd, from which {@code etcdctl snapshot restore} makes a data folder.
+ * It has the latest version of each key, like a store that was compacted just before.
+ */
+final class SnapshotFile {
+  /** The buckets that etcd expects even if they are empty. */
+  private static final List<String> EMPTY =
+      List.of("alarm", "auth", "authRoles", "authUsers", "cluster", "members", "members_removed");
+
+  private SnapshotFile() {}
+
+  /**
+   * Lays out a snapshot.
+   *
+   * @param page all keys at one revision
+   * @param term the term of Raft
+   */
+  static BoltWriter of(PageReply.Page page, List<Leases.Held> leases, long term) {
+    Map<String, List<? extends BoltWriter.Element>> buckets = new HashMap<>();
+    EMPTY.forEach(name -> buckets.put(name, List.of()));
+    buckets.put("key", new Versions(page.entries()));
+    List<BoltWriter.Element> granted = new ArrayList<>();
+    leases.stream()
+        .sorted(Comparator.comparingLong(Leases.Held::id))
+        .forEach(lease -> granted.add(element(lease)));
+    buckets.put("lease", granted);
+    ByteString revision = revision(ResponseHeaders.shown(page.storeRevision()), 0);
+    buckets.put(
+        "meta",
+        List.of(
+            new BoltWriter.Known(ByteString.copyFromUtf8("consistent_index"), number(1)),
+            new BoltWriter.Known(ByteString.copyFromUtf8("finishedCompactRev"), revision),
+            new BoltWriter.Known(ByteString.copyFromUtf8("scheduledCompactRev"), revision),
+            new BoltWriter.Known(ByteString.copyFromUtf8("term"), number(term))));
+    return new BoltWriter(buckets);
+  }
+
+  private static BoltWriter.Element element(Leases.Held lease) {
+    return new BoltWriter.Known(
+        number(lease.id()),
+        Lease.newBuilder()
+            .setID(lease.id())
+            .setTTL(lease.timeToLive().toSeconds())
+            .build()
+            .toByteString());
+  }
+
+  private static ByteString number(long number) {
+    return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(number).rewind());
+  }
+
+  /** Returns the name of a version: its revision, and its position among the keys of that. */
+  private static ByteString revision(long revision, long position) {
+    return ByteString.copyFrom(
+        ByteBuffer.allocate(2 * Long.BYTES + 1)
+            .putLong(revision)
+            .put((byte) '_')
+            .putLong(position)
+            .rewind());
+  }
+
+  /** The versions of all keys in the order of their revisions, encoded when they are needed. */
+  private static final class Versions extends AbstractList<BoltWriter.Element> {
+    private final List<KeyEntry> entries;
+    private final int[] positions;
+
+    Versions(List<KeyEntry> keys) {
+      entries = new ArrayList<>(keys);
+      entries.sort(Comparator.comparingLong(entry -> entry.versioned().modRevision()));
+      positions = new int[entries.size()];
+      for (int i = 1; i < positions.length; i++) {
+        boolean together =
+            entries.get(i).versioned().modRevision()
+                == entries.get(i - 1).versioned().modRevision();
+        positions[i] = together ? positions[i - 1] + 1 : 0;
+      }
+    }
+
+    @Override
+    public BoltWriter.Element get(int index) {
+      KeyEntry entry = entries.get(index);
+      return new Version(
+          revision(ResponseHeaders.shown(entry.versioned().modRevision()), positions[index]),
+          EtcdMessages.keyValue(entry, true));
+    }
+
+    @Override
+    public int size() {
+      return entries.size();
+    }
+  }
+
+  private record Version(ByteString key, KeyValue message) implements BoltWriter.Element {
+    @Override
+    public int size() {
+      return message.getSerializedSize();
+    }
+
+    @Override
+    public ByteString value() {
+      return message.toByteString();
+    }
+  }
+}

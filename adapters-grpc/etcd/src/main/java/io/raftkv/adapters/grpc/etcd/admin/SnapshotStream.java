@@ -1,0 +1,78 @@
+package io.raftkv.adapters.grpc.etcd.admin;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.EtcdVersion;
+import io.raftkv.protocol.etcd.ResponseHeader;
+import io.raftkv.protocol.etcd.SnapshotResponse;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Iterator;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Sends a snapshot as fast as the client reads it, and its SHA-256 at the end. Thread-safe. */
+final class SnapshotStream {
+  private static final int PART_BYTES = 64 << 10;
+
+  private final ServerCallStreamObserver<SnapshotResponse> client;
+  private final Executor scans;
+  private final MessageDigest hash = sha256();
+  // Guarded by this.
+  private @Nullable Iterator<ByteString> parts;
+  private ResponseHeader header = ResponseHeader.getDefaultInstance();
+  private long remaining;
+
+  SnapshotStream(ServerCallStreamObserver<SnapshotResponse> client, Executor scans) {
+    this.client = client;
+    this.scans = scans;
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("each Java has SHA-256", e);
+    }
+  }
+
+  void start(BoltWriter file, ResponseHeader at) {
+    synchronized (this) {
+      parts = file.parts();
+      header = at;
+      remaining = file.bytes() + hash.getDigestLength();
+    }
+    ready();
+  }
+
+  /** Sends more, since the client has read most of what was sent. */
+  void ready() {
+    scans.execute(this::send);
+  }
+
+  private synchronized void send() {
+    while (parts != null && client.isReady()) {
+      ByteString next = ByteString.EMPTY;
+      while (parts.hasNext() && next.size() < PART_BYTES) {
+        next = next.concat(parts.next());
+      }
+      next.asReadOnlyByteBufferList().forEach(hash::update);
+      boolean isLast = !parts.hasNext();
+      if (isLast) {
+        next = next.concat(ByteString.copyFrom(hash.digest()));
+        parts = null;
+      }
+      remaining -= next.size();
+      client.onNext(
+          SnapshotResponse.newBuilder()
+              .setHeader(header)
+              .setRemainingBytes(remaining)
+              .setBlob(next)
+              .setVersion(EtcdVersion.API)
+              .build());
+      if (isLast) {
+        client.onCompleted();
+      }
+    }
+  }
+}

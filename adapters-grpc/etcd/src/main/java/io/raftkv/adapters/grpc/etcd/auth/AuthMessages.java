@@ -1,0 +1,57 @@
+package io.raftkv.adapters.grpc.etcd.auth;
+
+import com.google.protobuf.ByteString;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
+import io.raftkv.domain.access.Permission;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import org.jspecify.annotations.Nullable;
+
+/** Converts the permissions of roles. */
+final class AuthMessages {
+  /** The end of a range without an upper bound. */
+  static final ByteString TO_THE_END = ByteString.copyFrom(new byte[1]);
+
+  private AuthMessages() {}
+
+  static Permission permission(io.raftkv.protocol.etcd.Permission message) {
+    Permission.Type type =
+        switch (message.getPermType()) {
+          case READ -> Permission.Type.READ;
+          case WRITE -> Permission.Type.WRITE;
+          case READWRITE -> Permission.Type.READ_WRITE;
+          case UNRECOGNIZED -> throw new EtcdException(EtcdAuthErrors.INVALID_MANAGEMENT);
+        };
+    KeyRange range = range(message.getKey(), message.getRangeEnd());
+    if (range == null) {
+      throw new EtcdException(EtcdAuthErrors.INVALID_MANAGEMENT);
+    }
+    return new Permission(type, range);
+  }
+
+  /** Returns the range of a permission, or null if no permission can have it. */
+  static @Nullable KeyRange range(ByteString key, ByteString end) {
+    KeyRange range = key.isEmpty() ? null : EtcdMessages.range(key, end);
+    return range == null || range.isEmpty() ? null : range;
+  }
+
+  static io.raftkv.protocol.etcd.Permission permission(Permission permission) {
+    KeyRange range = permission.range();
+    Key from = range.from();
+    Key to = range.to();
+    io.raftkv.protocol.etcd.Permission.Builder message =
+        io.raftkv.protocol.etcd.Permission.newBuilder()
+            .setPermType(
+                switch (permission.type()) {
+                  case READ -> io.raftkv.protocol.etcd.Permission.Type.READ;
+                  case WRITE -> io.raftkv.protocol.etcd.Permission.Type.WRITE;
+                  case READ_WRITE -> io.raftkv.protocol.etcd.Permission.Type.READWRITE;
+                })
+            .setKey(from == null ? TO_THE_END : EtcdMessages.bytes(from));
+    if (range.soleKey() == null) {
+      message.setRangeEnd(to == null ? TO_THE_END : EtcdMessages.bytes(to));
+    }
+    return message.build();
+  }
+}

@@ -1,0 +1,334 @@
+package io.raftkv.adapters.grpc.etcd.auth;
+
+import com.google.protobuf.Message;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.CallContext;
+import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.application.admission.Admission;
+import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.auth.AccountReply;
+import io.raftkv.application.api.auth.Accounts;
+import io.raftkv.application.api.auth.Roles;
+import io.raftkv.application.api.auth.Sessions;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.domain.access.NamedRole;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.access.User;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.protocol.etcd.AuthDisableRequest;
+import io.raftkv.protocol.etcd.AuthDisableResponse;
+import io.raftkv.protocol.etcd.AuthEnableRequest;
+import io.raftkv.protocol.etcd.AuthEnableResponse;
+import io.raftkv.protocol.etcd.AuthGrpc;
+import io.raftkv.protocol.etcd.AuthRoleAddRequest;
+import io.raftkv.protocol.etcd.AuthRoleAddResponse;
+import io.raftkv.protocol.etcd.AuthRoleDeleteRequest;
+import io.raftkv.protocol.etcd.AuthRoleDeleteResponse;
+import io.raftkv.protocol.etcd.AuthRoleGetRequest;
+import io.raftkv.protocol.etcd.AuthRoleGetResponse;
+import io.raftkv.protocol.etcd.AuthRoleGrantPermissionRequest;
+import io.raftkv.protocol.etcd.AuthRoleGrantPermissionResponse;
+import io.raftkv.protocol.etcd.AuthRoleListRequest;
+import io.raftkv.protocol.etcd.AuthRoleListResponse;
+import io.raftkv.protocol.etcd.AuthRoleRevokePermissionRequest;
+import io.raftkv.protocol.etcd.AuthRoleRevokePermissionResponse;
+import io.raftkv.protocol.etcd.AuthStatusRequest;
+import io.raftkv.protocol.etcd.AuthStatusResponse;
+import io.raftkv.protocol.etcd.AuthUserAddRequest;
+import io.raftkv.protocol.etcd.AuthUserAddResponse;
+import io.raftkv.protocol.etcd.AuthUserChangePasswordRequest;
+import io.raftkv.protocol.etcd.AuthUserChangePasswordResponse;
+import io.raftkv.protocol.etcd.AuthUserDeleteRequest;
+import io.raftkv.protocol.etcd.AuthUserDeleteResponse;
+import io.raftkv.protocol.etcd.AuthUserGetRequest;
+import io.raftkv.protocol.etcd.AuthUserGetResponse;
+import io.raftkv.protocol.etcd.AuthUserGrantRoleRequest;
+import io.raftkv.protocol.etcd.AuthUserGrantRoleResponse;
+import io.raftkv.protocol.etcd.AuthUserListRequest;
+import io.raftkv.protocol.etcd.AuthUserListResponse;
+import io.raftkv.protocol.etcd.AuthUserRevokeRoleRequest;
+import io.raftkv.protocol.etcd.AuthUserRevokeRoleResponse;
+import io.raftkv.protocol.etcd.AuthenticateRequest;
+import io.raftkv.protocol.etcd.AuthenticateResponse;
+import io.raftkv.protocol.etcd.Permission;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/** Users, named roles, logins, and the switch of access control, as clients of etcd know them. */
+public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
+  /** The permission that etcd shows for the role root, which allows everything. */
+  private static final Permission EVERYTHING =
+      Permission.newBuilder()
+          .setPermType(Permission.Type.READWRITE)
+          .setRangeEnd(AuthMessages.TO_THE_END)
+          .build();
+
+  private final ResponseHeaders heads;
+  private final Sessions sessions;
+  private final Accounts accounts;
+  private final Roles roles;
+
+  public EtcdAuthService(ResponseHeaders heads, UseCases useCases) {
+    this.heads = heads;
+    this.sessions = useCases.sessions();
+    this.accounts = useCases.accounts().withAnyPassword();
+    this.roles = useCases.roles();
+  }
+
+  /** Answers admins only, as etcd does, once credentials are demanded. */
+  @Override
+  public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> client) {
+    EtcdResponder.of(
+        client,
+        _ ->
+            roles
+                .status()
+                .thenApply(
+                    status ->
+                        AuthStatusResponse.newBuilder()
+                            .setHeader(heads.now())
+                            .setEnabled(status.demanded())
+                            .setAuthRevision(1 + status.revision()) // etcd begins with 1
+                            .build()));
+  }
+
+  @Override
+  public void authenticate(
+      AuthenticateRequest request, StreamObserver<AuthenticateResponse> client) {
+    CallContext visit = CallContext.CURRENT.get();
+    EtcdResponder.send(
+        client,
+        sessions
+            .login(visit.origin(), request.getName(), request.getPassword())
+            .thenCompose(reply -> loggedIn(visit, EtcdAuthErrors.done(reply).token())));
+  }
+
+  private CompletableFuture<AuthenticateResponse> loggedIn(CallContext visit, String token) {
+    CompletableFuture<AuthenticateResponse> response =
+        CompletableFuture.completedFuture(
+            AuthenticateResponse.newBuilder().setHeader(heads.now()).setToken(token).build());
+    return visit.holderOf(token) instanceof Admission.Granted caller
+        ? heads.atHome(ReadConsistency.STALE, _ -> response).apply(caller)
+        : response;
+  }
+
+  /** Answers with the response, or with the error of the reply. */
+  private <T, R extends Message> void answer(
+      StreamObserver<R> client,
+      Function<Caller, CompletableFuture<AccountReply<T>>> request,
+      Function<T, R> response) {
+    EtcdResponder.of(
+        client,
+        heads.atHome(
+            ReadConsistency.STALE,
+            granted ->
+                request
+                    .apply(granted.caller())
+                    .thenApply(reply -> response.apply(EtcdAuthErrors.done(reply)))));
+  }
+
+  /** Changes the user with this name. */
+  private <T> CompletableFuture<AccountReply<T>> withUser(
+      Caller caller, String name, Function<User, CompletableFuture<AccountReply<T>>> change) {
+    return accounts
+        .user(caller, name)
+        .thenCompose(reply -> change.apply(EtcdAuthErrors.done(reply)));
+  }
+
+  @Override
+  public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> client) {
+    answer(
+        client,
+        roles::demandCredentials,
+        _ -> AuthEnableResponse.newBuilder().setHeader(heads.now()).build());
+  }
+
+  @Override
+  public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> client) {
+    answer(
+        client,
+        roles::endDemand,
+        _ -> AuthDisableResponse.newBuilder().setHeader(heads.now()).build());
+  }
+
+  @Override
+  public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> client) {
+    answer(
+        client,
+        caller -> {
+          if (request.getName().isEmpty()) {
+            throw new EtcdException(EtcdErrors.NO_USER);
+          }
+          String password = request.getOptions().getNoPassword() ? null : request.getPassword();
+          return accounts.addUser(
+              caller, new Accounts.NewUser(request.getName(), password, Role.READ, Scope.NONE));
+        },
+        _ -> AuthUserAddResponse.newBuilder().setHeader(heads.now()).build());
+  }
+
+  @Override
+  public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> client) {
+    answer(
+        client,
+        caller -> accounts.user(caller, request.getName()),
+        user ->
+            AuthUserGetResponse.newBuilder()
+                .setHeader(heads.now())
+                .addAllRoles(user.roles())
+                .build());
+  }
+
+  @Override
+  public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> client) {
+    answer(
+        client,
+        accounts::users,
+        users ->
+            AuthUserListResponse.newBuilder()
+                .setHeader(heads.now())
+                .addAllUsers(users.stream().map(User::name).toList())
+                .build());
+  }
+
+  @Override
+  public void userDelete(
+      AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> client) {
+    answer(
+        client,
+        caller ->
+            withUser(caller, request.getName(), user -> accounts.deleteUser(caller, user.id())),
+        _ -> AuthUserDeleteResponse.newBuilder().setHeader(heads.now()).build());
+  }
+
+  /** Changes a password. A user who was added without one keeps none, as in etcd. */
+  @Override
+  public void userChangePassword(
+      AuthUserChangePasswordRequest request,
+      StreamObserver<AuthUserChangePasswordResponse> client) {
+    String password = request.getPassword().isEmpty() ? null : request.getPassword();
+    answer(
+        client,
+        caller ->
+            withUser(
+                caller,
+                request.getName(),
+                user ->
+                    accounts.setPassword(
+                        caller, user.id(), user.passwordHash().isEmpty() ? null : password)),
+        _ -> AuthUserChangePasswordResponse.newBuilder().setHeader(heads.now()).build());
+  }
+
+  @Override
+  public void userGrantRole(
+      AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> client) {
+    answer(
+        client,
+        caller ->
+            withUser(
+                caller,
+                request.getUser(),
+                user -> roles.grantRole(caller, user.id(), request.getRole())),
+        _ -> AuthUserGrantRoleResponse.newBuilder().setHeader(heads.now()).build());
+  }
+
+  @Override
+  public void userRevokeRole(
+      AuthUserRevokeRoleRequest request, StreamObserver<AuthUserRevokeRoleResponse> client) {
+    answer(
+        client,
+        caller ->
+            withUser(
+                caller,
+                request.getName(),
+                user -> roles.revokeRole(caller, user.id(), request.getRole())),
+        _ -> AuthUserRevokeRoleResponse.newBuilder().setHeader(heads.now()).build());
+  }
+
+  @Override
+  public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> client) {
+    answer(
+        client,
+        caller -> {
+          if (request.getName().isEmpty()) {
+            throw new EtcdException(EtcdAuthErrors.NO_ROLE_NAME);
+          }
+          return roles.add(caller, request.getName(), List.of());
+        },
+        _ -> AuthRoleAddResponse.newBuilder().setHeader(heads.now()).build());
+  }
+
+  @Override
+  public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> client) {
+    answer(
+        client,
+        caller -> roles.role(caller, request.getRole()),
+        role -> {
+          AuthRoleGetResponse.Builder response =
+              AuthRoleGetResponse.newBuilder().setHeader(heads.now());
+          if (role.name().equals(NamedRole.ROOT)) {
+            return response.addPerm(EVERYTHING).build();
+          }
+          role.permissions().forEach(one -> response.addPerm(AuthMessages.permission(one)));
+          return response.build();
+        });
+  }
+
+  @Override
+  public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> client) {
+    answer(
+        client,
+        roles::roles,
+        all ->
+            AuthRoleListResponse.newBuilder()
+                .setHeader(heads.now())
+                .addAllRoles(all.stream().map(NamedRole::name).toList())
+                .build());
+  }
+
+  @Override
+  public void roleDelete(
+      AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> client) {
+    answer(
+        client,
+        caller -> roles.delete(caller, request.getRole()),
+        _ -> AuthRoleDeleteResponse.newBuilder().setHeader(heads.now()).build());
+  }
+
+  @Override
+  public void roleGrantPermission(
+      AuthRoleGrantPermissionRequest request,
+      StreamObserver<AuthRoleGrantPermissionResponse> client) {
+    answer(
+        client,
+        caller -> {
+          if (!request.hasPerm()) {
+            throw new EtcdException(EtcdAuthErrors.NO_PERMISSION);
+          }
+          return roles.grantPermission(
+              caller, request.getName(), AuthMessages.permission(request.getPerm()));
+        },
+        _ -> AuthRoleGrantPermissionResponse.newBuilder().setHeader(heads.now()).build());
+  }
+
+  @Override
+  public void roleRevokePermission(
+      AuthRoleRevokePermissionRequest request,
+      StreamObserver<AuthRoleRevokePermissionResponse> client) {
+    answer(
+        client,
+        caller -> {
+          KeyRange range = AuthMessages.range(request.getKey(), request.getRangeEnd());
+          if (range == null) {
+            throw new EtcdException(EtcdAuthErrors.NOT_PERMITTED); // no permission has such a range
+          }
+          return roles.revokePermission(caller, request.getRole(), range);
+        },
+        _ -> AuthRoleRevokePermissionResponse.newBuilder().setHeader(heads.now()).build());
+  }
+}

@@ -1,0 +1,3 @@
+/** The service Auth. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.adapters.grpc.etcd.auth;

@@ -1,0 +1,130 @@
+package io.raftkv.adapters.grpc.etcd.call;
+
+import io.grpc.Context;
+import io.grpc.Status;
+import io.raftkv.adapters.grpc.server.CallOrigin;
+import io.raftkv.application.admission.Admission;
+import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.key.KeyRange;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sender of a call. Each complete message passes the {@link AdmissionControl} once more,
+ * because it can arrive much later than the head of its call.
+ */
+public final class CallContext {
+  /** The sender of the current call. Set for each call. */
+  public static final Context.Key<CallContext> CURRENT = Context.key("visit");
+
+  /**
+   * Whether the current call came over TLS. The members' URLs get the scheme of the call, so that
+   * the list changes no client's scheme while nodes accept both.
+   */
+  public static final Context.Key<Boolean> OVER_TLS = Context.keyWithDefault("over TLS", false);
+
+  private final AdmissionControl entrance;
+  private final Credentials credentials;
+  private final CallOrigin origin;
+  private final Action action;
+  private final String method;
+  private final boolean needsLeader;
+  private final Admission.@Nullable Granted known;
+
+  /**
+   * Creates the sender of a call.
+   *
+   * @param known the answer to the head of the call; null if each message is judged by itself
+   */
+  CallContext(
+      AdmissionControl entrance,
+      Credentials credentials,
+      CallOrigin origin,
+      Action action,
+      String method,
+      boolean needsLeader,
+      Admission.@Nullable Granted known) {
+    this.entrance = entrance;
+    this.credentials = credentials;
+    this.origin = origin;
+    this.action = action;
+    this.method = method;
+    this.needsLeader = needsLeader;
+    this.known = known;
+  }
+
+  CallContext with(Admission.Granted granted) {
+    Admission.Granted asked =
+        EtcdMethodRules.isCopying(method) ? granted.copyingOwnStore() : granted;
+    return new CallContext(entrance, credentials, origin, action, method, needsLeader, asked);
+  }
+
+  /** Returns whether the client wants an error rather than silence while there is no leader. */
+  public boolean needsLeader() {
+    return needsLeader;
+  }
+
+  public CallOrigin origin() {
+    return origin;
+  }
+
+  /** Identifies the caller by the head of a call. */
+  Admission identify() {
+    return entrance.identify(credentials, origin, action, method);
+  }
+
+  /** Identifies the user who has just got this token; null if the store has no shards. */
+  public @Nullable Admission holderOf(String token) {
+    return entrance.hasShards()
+        ? entrance.unlimited().identify(new Credentials.Bearer(token), origin, action, method)
+        : null;
+  }
+
+  /** Admits a complete message, and passes the answer on. It may follow on another thread. */
+  public void enter(Consumer<Admission.Granted> granted, Consumer<Status> refused) {
+    answer(
+        known == null ? entrance.admit(credentials, origin, action, method) : known.confirm(),
+        granted,
+        refused);
+  }
+
+  private void answer(
+      Admission admission, Consumer<Admission.Granted> granted, Consumer<Status> refused) {
+    switch (admission) {
+      case Admission.Granted now -> granted.accept(now);
+      case Admission.Refused(Problem why) -> refused.accept(fault(why));
+      case Admission.Later(var reply, var next) -> {
+        Context context = Context.current();
+        var _ =
+            reply.thenAccept(
+                settled -> context.run(() -> answer(next.apply(settled), granted, refused)));
+      }
+    }
+  }
+
+  Status fault(Problem why) {
+    return switch (why.kind()) {
+      case UNAUTHENTICATED ->
+          credentials.equals(Credentials.NONE) ? EtcdErrors.NO_USER : EtcdErrors.INVALID_TOKEN;
+      case FORBIDDEN -> EtcdErrors.DENIED;
+      case TOO_MANY -> EtcdErrors.TOO_MANY_REQUESTS;
+      default -> EtcdErrors.of(why);
+    };
+  }
+
+  /**
+   * Returns the store, if the caller may access the whole range. The store itself would leave out
+   * the keys that the caller may not see, and clients of etcd would take the rest for the whole.
+   */
+  public static KeyValueStore store(Admission.Granted caller, Action action, KeyRange range) {
+    if (caller.denial(action, range) instanceof Denial why) {
+      throw new EtcdException(EtcdErrors.of(why));
+    }
+    return caller.store();
+  }
+}

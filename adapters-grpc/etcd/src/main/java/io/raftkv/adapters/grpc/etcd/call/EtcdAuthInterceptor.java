@@ -1,0 +1,153 @@
+package io.raftkv.adapters.grpc.etcd.call;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.raftkv.adapters.grpc.server.CallAdmission;
+import io.raftkv.adapters.grpc.server.CallOrigin;
+import io.raftkv.adapters.grpc.server.DeferredListener;
+import io.raftkv.adapters.grpc.server.MetricsInterceptor;
+import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.NodeStatusProvider;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.domain.access.Action;
+import io.raftkv.protocol.etcd.ClusterGrpc;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Passes calls through the {@link AdmissionControl}. The caller must be known before the message is
+ * read. Only streams of requests are open to everybody, since etcd answers each of their requests
+ * by itself. After a start, calls wait until the node has caught up, since the revisions in its
+ * headers would go back otherwise. Thread-safe.
+ */
+public final class EtcdAuthInterceptor implements ServerInterceptor {
+  /** The token, as clients send it over gRPC. Over HTTP they use {@code authorization}. */
+  private static final Metadata.Key<String> TOKEN = text("token");
+
+  private static final Metadata.Key<String> NEEDS_LEADER = text("hasleader");
+
+  private final AdmissionControl entrance;
+  private final Cluster cluster;
+  private final NodeStatusProvider node;
+  private volatile boolean hasCaughtUp;
+
+  public EtcdAuthInterceptor(AdmissionControl entrance, Cluster cluster, NodeStatusProvider node) {
+    this.node = node;
+    this.entrance = entrance;
+    this.cluster = cluster;
+  }
+
+  private static Metadata.Key<String> text(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    boolean needsLeader = "true".equals(headers.get(NEEDS_LEADER));
+    if (needsLeader && cluster.leadership().leaderId() == null) {
+      return refuse(call, EtcdErrors.NO_LEADER);
+    }
+    // Only the answers about members have no revision in their headers.
+    if (hasCaughtUp
+        || ClusterGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
+      return admit(call, headers, next, needsLeader);
+    }
+    DeferredListener<Q> deferred = new DeferredListener<>(call);
+    deferred.handOver(
+        node.whenCaughtUp().thenApply(Optional::ofNullable),
+        refusal -> {
+          if (refusal.isPresent()) {
+            return refuse(call, notCaughtUp(call, refusal.get(), needsLeader));
+          }
+          hasCaughtUp = true;
+          return admit(call, headers, next, needsLeader);
+        });
+    return deferred;
+  }
+
+  /**
+   * Returns the error of a call that has waited in vain. Clients open a stream of requests again
+   * only after UNAVAILABLE, and end their watches for good if its text is "no leader".
+   */
+  private static Status notCaughtUp(ServerCall<?, ?> call, Refusal why, boolean needsLeader) {
+    Status status = EtcdErrors.of(why);
+    boolean endsWatches =
+        why == Refusal.NO_LEADER ? !needsLeader : status.getCode() != Status.Code.UNAVAILABLE;
+    return endsWatches && !call.getMethodDescriptor().getType().clientSendsOneMessage()
+        ? EtcdErrors.NOT_CAUGHT_UP
+        : status;
+  }
+
+  private <Q, R> ServerCall.Listener<Q> admit(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, boolean needsLeader) {
+    MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+    String name = method.getFullMethodName();
+    CallOrigin origin = CallOrigin.of(call, headers, MetricsInterceptor.TRACE.get());
+    boolean open = EtcdMethodRules.TABLE.isOpen(name);
+    Action action =
+        open
+            ? Action.OWN_ACCOUNT
+            : Objects.requireNonNull(EtcdMethodRules.TABLE.action(name), name);
+    CallContext visit =
+        new CallContext(
+            entrance, credentials(call, headers), origin, action, name, needsLeader, null);
+    if (open) {
+      Problem excess = entrance.count(origin);
+      return excess == null
+          ? start(visit, call, headers, next)
+          : refuse(call, EtcdErrors.TOO_MANY_REQUESTS);
+    }
+    return method.getType().clientSendsOneMessage()
+        ? CallAdmission.whenDecided(
+            visit.identify(),
+            call,
+            granted -> start(visit.with(granted), call, headers, next),
+            why -> refuse(call, visit.fault(why)))
+        : start(visit, call, headers, next);
+  }
+
+  private static <Q, R> ServerCall.Listener<Q> start(
+      CallContext visit, ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    boolean overTls = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) != null;
+    return Contexts.interceptCall(
+        Context.current().withValues(CallContext.CURRENT, visit, CallContext.OVER_TLS, overTls),
+        call,
+        headers,
+        next);
+  }
+
+  private static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, Status why) {
+    return CallAdmission.refuse(call, why, new Metadata());
+  }
+
+  /** Returns the first kind of credentials that the call has. A header's last value counts. */
+  private static Credentials credentials(ServerCall<?, ?> call, Metadata headers) {
+    String apiKey = headers.get(CallAdmission.API_KEY);
+    if (apiKey != null) {
+      return new Credentials.ApiKey(apiKey);
+    }
+    String token = headers.get(TOKEN);
+    if (token == null) {
+      token = headers.get(CallAdmission.AUTHORIZATION);
+    }
+    return token == null ? CallAdmission.certificate(call) : credentials(token);
+  }
+
+  /** Returns the credentials in a header, which may begin with {@code Bearer} or not. */
+  private static Credentials credentials(String text) {
+    String start = Credentials.BEARER_START;
+    return Credentials.authorization(
+        text.regionMatches(true, 0, start, 0, start.length()) ? text : start + text);
+  }
+}

@@ -1,0 +1,19 @@
+package io.raftkv.adapters.grpc.etcd.call;
+
+import io.grpc.Status;
+
+/** An error that becomes the response. It has no stack trace, since no code is at fault. */
+public final class EtcdException extends RuntimeException {
+  private static final long serialVersionUID = 1;
+
+  private final transient Status status;
+
+  public EtcdException(Status status) {
+    super(status.getDescription(), null, false, false);
+    this.status = status;
+  }
+
+  public Status status() {
+    return status;
+  }
+}

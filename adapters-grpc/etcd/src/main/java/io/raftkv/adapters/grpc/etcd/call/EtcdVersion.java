@@ -1,0 +1,9 @@
+package io.raftkv.adapters.grpc.etcd.call;
+
+/** The version of etcd whose API is served. Clients choose by it what they use. */
+public final class EtcdVersion {
+  public static final String API = "3.6.0";
+  public static final String CLUSTER = "3.6";
+
+  private EtcdVersion() {}
+}

@@ -1,0 +1,247 @@
+package io.raftkv.adapters.grpc.etcd.call;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.raftkv.application.admission.Admission;
+import io.raftkv.application.admission.CallerShards;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.NodeStatusProvider;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.domain.command.KeyAccess;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.protocol.etcd.ResponseHeader;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * The headers of responses. A revision of etcd is ours plus one, because an empty store of etcd is
+ * at revision 1. Each shard counts its own revisions, and has headers of its own. Thread-safe.
+ */
+public final class ResponseHeaders {
+  /** The time for which a term is taken as current. Each call would otherwise ask Raft for it. */
+  private static final long TERM_NANOS = 20_000_000;
+
+  private final Cluster cluster;
+  private final Map<Long, ResponseHeaders> shards =
+      new ConcurrentHashMap<>(); // only the first group has any
+  private final boolean isOfOneGroup;
+  private final ReadYourWrites ownWrites;
+  private final long memberId;
+  private final AtomicLong term = new AtomicLong(1); // never 0, and never goes back
+  private volatile long termReadNanos = System.nanoTime() - TERM_NANOS;
+  private volatile long clusterId;
+  private volatile ResponseHeader last = ResponseHeader.getDefaultInstance();
+
+  /** Creates the headers of the first group, which lead to all others. */
+  public ResponseHeaders(Cluster cluster, NodeStatusProvider node) {
+    this(cluster, node::revision, true);
+  }
+
+  private ResponseHeaders(Cluster cluster, LongSupplier applied, boolean isOfOneGroup) {
+    this.cluster = cluster;
+    this.isOfOneGroup = isOfOneGroup;
+    this.ownWrites = new ReadYourWrites(applied);
+    this.memberId = id(cluster.leadership().nodeId());
+  }
+
+  /** Returns the headers of the group that has the range. */
+  public ResponseHeaders of(Admission.Granted caller, KeyRange range) {
+    CallerShards tenancy = caller.tenancy();
+    return of(tenancy, tenancy.groupOf(range));
+  }
+
+  /** Returns the headers of the group that has all keys of the transaction. */
+  public ResponseHeaders of(Admission.Granted caller, OrderedTransaction transaction) {
+    CallerShards tenancy = caller.tenancy();
+    return tenancy.map().live().isEmpty()
+        ? this
+        : of(
+            tenancy,
+            transaction
+                .needs()
+                .map(KeyAccess::range)
+                .filter(range -> !range.isEmpty())
+                .mapToLong(tenancy::groupOf)
+                .reduce((one, other) -> one == other ? one : CallerShards.SEVERAL)
+                .orElse(CallerShards.FIRST));
+  }
+
+  /** Returns the headers for answers to the caller that are about no key. */
+  public ResponseHeaders of(Admission.Granted caller) {
+    CallerShards tenancy = caller.tenancy();
+    return of(tenancy, tenancy.home());
+  }
+
+  private ResponseHeaders of(CallerShards tenancy, long group) {
+    ResponseHeaders known = group == CallerShards.FIRST ? this : shards.get(group);
+    if (known != null) {
+      return known;
+    }
+    shards.keySet().removeIf(id -> id != CallerShards.SEVERAL && tenancy.map().find(id) == null);
+    return shards.computeIfAbsent(
+        group,
+        _ ->
+            group == CallerShards.SEVERAL
+                ? new ResponseHeaders(cluster, ownWrites::last, false)
+                : new ResponseHeaders(cluster, () -> 0, true));
+  }
+
+  /**
+   * Returns work whose response has the current revision of the caller's shard, if the caller's
+   * keys are all in one. This is for requests that the first group answers.
+   */
+  public <R extends Message> EtcdResponder.Work<R> atHome(
+      ReadConsistency consistency, EtcdResponder.Work<R> work) {
+    return caller -> {
+      List<KeyRange> readable =
+          caller.tenancy().home() == CallerShards.FIRST
+              ? List.of()
+              : caller.rights().readable().parts();
+      if (readable.isEmpty()) {
+        return work.apply(caller);
+      }
+      KeyRange home = readable.getFirst();
+      ResponseHeaders there = of(caller, home);
+      // Before the work, so that no write is carried out and then refused.
+      CompletableFuture<Void> known =
+          there == this || !there.isOfOneGroup
+              ? CompletableFuture.completedFuture(null)
+              : there.ownWrites.whenKnown(caller.store(), home);
+      return known
+          .thenCompose(_ -> work.apply(caller))
+          .thenCompose(
+              made -> current(caller, home, consistency).thenApply(header -> with(made, header)));
+    };
+  }
+
+  /** Returns the current header of the group that has the range. */
+  public CompletableFuture<ResponseHeader> current(
+      Admission.Granted caller, KeyRange range, ReadConsistency consistency) {
+    ResponseHeaders there = of(caller, range);
+    return there == this || !there.isOfOneGroup
+        ? CompletableFuture.completedFuture(now())
+        : there.ownWrites.refresh(caller.store(), range, consistency).thenApply(_ -> there.now());
+  }
+
+  /** Returns work whose response has the current revision of the shard in which a lock is. */
+  public <R extends Message> EtcdResponder.Work<R> atLock(
+      ByteString name, EtcdResponder.Work<R> work) {
+    return caller ->
+        work.apply(caller)
+            .thenCompose(
+                made ->
+                    current(caller, queue(name), ReadConsistency.LINEARIZABLE)
+                        .thenApply(header -> with(made, header)));
+  }
+
+  /** Returns the keys of those who hold a lock or wait for it. */
+  public static KeyRange queue(ByteString name) {
+    return KeyRange.prefix(name.concat(ByteString.copyFromUtf8("/")).toByteArray());
+  }
+
+  @SuppressWarnings("unchecked") // a message's builder builds messages of the same type
+  private static <R extends Message> R with(R response, ResponseHeader header) {
+    return (R)
+        response.toBuilder()
+            .setField(response.getDescriptorForType().findFieldByName("header"), header)
+            .build();
+  }
+
+  /** Returns the number that stands for a member; never 0. */
+  public static long id(String nodeId) {
+    return number(UUID.nameUUIDFromBytes(nodeId.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private static long number(UUID id) {
+    return id.getMostSignificantBits() | 1; // never 0
+  }
+
+  /** Returns a revision in the numbering of etcd. */
+  public static long shown(long revision) {
+    return revision + 1;
+  }
+
+  /** Returns one of our revisions for one of etcd's. */
+  public static long ours(long revision) {
+    return revision - 1;
+  }
+
+  /**
+   * Returns the header for an answer that was made when the store was at our revision. All reads
+   * between two writes have the same header, as have the events of one write for many watches.
+   */
+  public ResponseHeader at(long revision) {
+    if (isOfOneGroup) {
+      ownWrites.acknowledged(revision);
+    }
+    ResponseHeader known = last;
+    if (known.getRevision() == shown(revision)
+        && known.getRaftTerm() == term()
+        && known.getClusterId() == clusterId()) {
+      return known;
+    }
+    ResponseHeader made = builder().setRevision(shown(revision)).build();
+    last = made;
+    return made;
+  }
+
+  /** Returns the writes that the headers have acknowledged. */
+  public ReadYourWrites ownWrites() {
+    return ownWrites;
+  }
+
+  /**
+   * Returns the header for an answer that is about the store as it is now. Its revision is never
+   * below that of an earlier answer.
+   */
+  public ResponseHeader now() {
+    return at(ownWrites.last());
+  }
+
+  /** Returns a header without a revision. */
+  public ResponseHeader bare() {
+    return builder().build();
+  }
+
+  private ResponseHeader.Builder builder() {
+    return ResponseHeader.newBuilder()
+        .setClusterId(clusterId())
+        .setMemberId(memberId)
+        .setRaftTerm(term());
+  }
+
+  private long clusterId() {
+    long known = clusterId;
+    if (known == 0) {
+      UUID id = cluster.id();
+      if (id == null) { // the node runs alone, or has not joined yet
+        return memberId;
+      }
+      known = number(id);
+      clusterId = known;
+    }
+    return known;
+  }
+
+  public long memberId() {
+    return memberId;
+  }
+
+  public long term() {
+    long now = System.nanoTime();
+    if (now - termReadNanos >= TERM_NANOS) {
+      termReadNanos = now;
+      Leadership leadership = cluster.leadership();
+      return term.accumulateAndGet(leadership.term(), Math::max);
+    }
+    return term.get();
+  }
+}

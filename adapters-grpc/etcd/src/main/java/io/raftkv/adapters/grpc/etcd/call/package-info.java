@@ -1,0 +1,3 @@
+/** The handling of calls that all of etcd's services share. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.adapters.grpc.etcd.call;

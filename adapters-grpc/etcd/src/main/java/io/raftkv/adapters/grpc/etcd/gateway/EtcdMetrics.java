@@ -1,0 +1,51 @@
+package io.raftkv.adapters.grpc.etcd.gateway;
+
+import io.raftkv.adapters.grpc.etcd.call.EtcdVersion;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.StoreStatistics;
+import java.util.Locale;
+
+/**
+ * The metrics of etcd by which dashboards and alerts judge a member, in Prometheus' text format.
+ * The HTTP API has all metrics of the node, under names of their own.
+ */
+final class EtcdMetrics {
+  private final StringBuilder text = new StringBuilder(2_000);
+
+  private EtcdMetrics() {}
+
+  static String of(UseCases useCases) {
+    Leadership leadership = useCases.cluster().leadership();
+    StoreStatistics store = useCases.node().statistics();
+    EtcdMetrics series = new EtcdMetrics();
+    series.add("server_has_leader", "gauge", leadership.leaderId() == null ? 0 : 1);
+    series.add("server_is_leader", "gauge", leadership.isLeader() ? 1 : 0);
+    series.add("server_leader_changes_seen_total", "counter", leadership.leaderChanges());
+    series.add("server_proposals_committed_total", "gauge", leadership.commitIndex());
+    series.add("server_proposals_applied_total", "gauge", leadership.appliedIndex());
+    series.add("server_quota_backend_bytes", "gauge", store.quotaBytes());
+    series.add("mvcc_db_total_size_in_bytes", "gauge", store.memoryBytes());
+    series.add("mvcc_db_total_size_in_use_in_bytes", "gauge", store.memoryBytes());
+    series.add("debugging_mvcc_keys_total", "gauge", store.keyCount());
+    series.add("debugging_mvcc_current_revision", "gauge", ResponseHeaders.shown(store.revision()));
+    String id = String.format(Locale.ROOT, "%x", ResponseHeaders.id(leadership.nodeId()));
+    series.add("server_id", "server_id", id);
+    series.add("server_version", "server_version", EtcdVersion.API);
+    series.add("cluster_version", "cluster_version", EtcdVersion.CLUSTER);
+    return series.text.toString();
+  }
+
+  private void add(String name, String type, long value) {
+    text.append("# TYPE etcd_").append(name).append(' ').append(type).append('\n');
+    text.append("etcd_").append(name).append(' ').append(value).append('\n');
+  }
+
+  /** Adds a text, which is a label of a series whose value is 1. */
+  private void add(String name, String label, String value) {
+    text.append("# TYPE etcd_").append(name).append(" gauge\n");
+    text.append("etcd_").append(name).append('{').append(label).append("=\"").append(value);
+    text.append("\"} 1\n");
+  }
+}

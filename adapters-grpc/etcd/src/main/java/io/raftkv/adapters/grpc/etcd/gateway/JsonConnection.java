@@ -1,0 +1,338 @@
+package io.raftkv.adapters.grpc.etcd.gateway;
+
+import com.google.protobuf.Message;
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.ChannelDuplexHandler;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPipeline;
+import io.grpc.netty.shaded.io.netty.channel.ChannelPromise;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpContent;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.DefaultHttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.FullHttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponseStatus;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpServerCodec;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.LastHttpContent;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateEvent;
+import io.grpc.netty.shaded.io.netty.handler.timeout.IdleStateHandler;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import org.jspecify.annotations.Nullable;
+
+/** A connection over which a client calls methods as JSON over HTTP/1.1, one after the other. */
+public final class JsonConnection extends ChannelDuplexHandler {
+  /** The time after which a connection without a call is closed. */
+  private static final int IDLE_SECONDS = 120;
+
+  /** The number of requests that may wait for the response to an earlier one. */
+  private static final int WAITING_MAX = 16;
+
+  private static final List<String> HEADERS =
+      List.of(
+          "authorization",
+          "token",
+          "x-api-key",
+          "hasleader",
+          "x-request-id",
+          "traceparent",
+          "x-forwarded-for",
+          "forwarded");
+
+  private final JsonServer server;
+  private final JsonRequests requests;
+  private final Queue<FullHttpRequest> waiting = new ArrayDeque<>();
+  private @Nullable Exchange<?, ?> current;
+  private boolean closing;
+
+  private JsonConnection(JsonServer server) {
+    this.server = server;
+    this.requests = new JsonRequests(server.requestMemory());
+  }
+
+  /** Adds the handlers of a connection that speaks HTTP/1.1. */
+  public static void addTo(ChannelPipeline pipeline, JsonServer server) {
+    JsonConnection connection = new JsonConnection(server);
+    pipeline.addLast(
+        new HttpServerCodec(),
+        connection.requests,
+        new IdleStateHandler(0, 0, IDLE_SECONDS),
+        connection);
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (!(message instanceof FullHttpRequest request)) {
+      ReferenceCountUtil.release(message); // the rest of a refused body
+    } else if (current == null) {
+      handle(context, request);
+    } else if (waiting.size() < WAITING_MAX) {
+      waiting.add(request);
+    } else {
+      request.release();
+      var _ = context.close();
+    }
+  }
+
+  private void handle(ChannelHandlerContext context, FullHttpRequest request) {
+    try {
+      Exchange<?, ?> exchange = exchange(context, request);
+      if (exchange != null) {
+        exchange.start(request);
+      } else {
+        requests.answered();
+      }
+    } finally {
+      request.release();
+    }
+  }
+
+  /** Returns the exchange of a call; null if the request was answered already. */
+  private @Nullable Exchange<?, ?> exchange(
+      ChannelHandlerContext context, FullHttpRequest request) {
+    boolean keepsAlive = HttpUtil.isKeepAlive(request) && !closing;
+    String path = new QueryStringDecoder(request.uri()).path();
+    MethodDescriptor<?, ?> method = JsonRoutes.method(path);
+    if (request.decoderResult().cause() instanceof EtcdException refusal) {
+      answer(context, keepsAlive, 503, EtcdJson.error(refusal.status()));
+    } else if (request.decoderResult().isFailure()) {
+      answer(
+          context,
+          false,
+          400,
+          EtcdJson.error(Status.INVALID_ARGUMENT.withDescription("bad request")));
+    } else if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
+      // A page of any site could otherwise make a browser write to a store without credentials.
+      answer(
+          context,
+          keepsAlive,
+          403,
+          EtcdJson.error(
+              Status.PERMISSION_DENIED.withDescription("browsers may not call this API")));
+    } else if (method == null) {
+      JsonServer.Page page = request.method().equals(HttpMethod.GET) ? server.page(path) : null;
+      answer(context, keepsAlive, page == null ? JsonServer.NOT_FOUND : page);
+    } else if (!request.method().equals(HttpMethod.POST)) {
+      answer(
+          context,
+          keepsAlive,
+          405,
+          EtcdJson.error(Status.UNIMPLEMENTED.withDescription("Method Not Allowed")));
+    } else {
+      current = new Exchange<>(context, method, keepsAlive);
+    }
+    return current;
+  }
+
+  private void answer(ChannelHandlerContext context, boolean keepsAlive, int status, String json) {
+    answer(context, keepsAlive, new JsonServer.Page(status, JsonServer.JSON, json));
+  }
+
+  private void answer(ChannelHandlerContext context, boolean keepsAlive, JsonServer.Page page) {
+    DefaultFullHttpResponse response =
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(page.status()), bytes(page.content()));
+    HttpUtil.setContentLength(response, response.content().readableBytes());
+    response.headers().set(HttpHeaderNames.CONTENT_TYPE, page.type());
+    HttpUtil.setKeepAlive(response, keepsAlive);
+    var sent = context.writeAndFlush(response);
+    if (!keepsAlive) {
+      var _ = sent.addListener(ChannelFutureListener.CLOSE);
+    }
+  }
+
+  private static ByteBuf bytes(String text) {
+    return Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void next(ChannelHandlerContext context) {
+    current = null;
+    requests.answered();
+    while (current == null && !waiting.isEmpty()) {
+      handle(context, waiting.remove());
+    }
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (current != null && context.channel().isWritable()) {
+      current.call.ready();
+    }
+    context.fireChannelWritabilityChanged();
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof IdleStateEvent && (current == null || current.hasEnded)) {
+      var _ = context.close();
+    }
+    context.fireUserEventTriggered(event);
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext context) {
+    waiting.forEach(FullHttpRequest::release);
+    waiting.clear();
+    if (current != null) {
+      current.call.cancel();
+      current.only.discard();
+    }
+    context.fireChannelInactive();
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext context, Throwable broken) {
+    var _ = context.close();
+  }
+
+  /** Closes the connection after the call under way, since the server stops. */
+  @Override
+  public void close(ChannelHandlerContext context, ChannelPromise promise) {
+    if (current == null || closing) {
+      var _ = context.close(promise);
+    } else {
+      closing = true;
+      current.keepsAlive = false;
+    }
+  }
+
+  /** A request and its response. */
+  private final class Exchange<Q, R> implements JsonCall.Response {
+    private final ChannelHandlerContext context;
+    private final MethodDescriptor<Q, R> method;
+    private final JsonCall<Q, R> call;
+    private boolean keepsAlive;
+    private JsonBody only; // the message of a response that has just one
+    private boolean hasEnded;
+    private boolean begun;
+
+    Exchange(ChannelHandlerContext context, MethodDescriptor<Q, R> method, boolean keepsAlive) {
+      this.context = context;
+      this.method = method;
+      this.keepsAlive = keepsAlive;
+      this.only = new JsonBody(context.alloc());
+      this.call = new JsonCall<>(method, context.executor(), attributes(), "", this);
+    }
+
+    private Attributes attributes() {
+      Attributes.Builder attributes =
+          Attributes.newBuilder()
+              .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, context.channel().remoteAddress())
+              .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, context.channel().localAddress());
+      SslHandler tls = context.pipeline().get(SslHandler.class);
+      if (tls != null) {
+        attributes.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, tls.engine().getSession());
+      }
+      return attributes.build();
+    }
+
+    void start(FullHttpRequest request) {
+      Metadata headers = new Metadata();
+      for (String name : HEADERS) {
+        for (String value : request.headers().getAll(name)) {
+          headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+        }
+      }
+      try {
+        Message prototype = (Message) Objects.requireNonNull(prototype());
+        List<Message> messages =
+            EtcdJson.parse(
+                request.content().toString(StandardCharsets.UTF_8),
+                prototype,
+                !method.getType().clientSendsOneMessage());
+        ServerMethodDefinition<?, ?> handler = server.handler(method.getFullMethodName());
+        call.start(handler, headers, messages);
+      } catch (EtcdException fault) {
+        end(fault.status(), () -> {});
+      }
+    }
+
+    private @Nullable Q prototype() {
+      return ((MethodDescriptor.PrototypeMarshaller<Q>) method.getRequestMarshaller())
+          .getMessagePrototype();
+    }
+
+    @Override
+    public boolean isReady() {
+      return context.channel().isWritable();
+    }
+
+    @Override
+    public JsonBody newBody() {
+      return new JsonBody(context.alloc());
+    }
+
+    @Override
+    public void send(JsonBody body) {
+      only = body;
+    }
+
+    @Override
+    public void send(String json) {
+      begin();
+      var _ = context.writeAndFlush(new DefaultHttpContent(bytes("{\"result\":" + json + "}\n")));
+    }
+
+    private void begin() {
+      if (!begun) {
+        begun = true;
+        HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
+        head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/json");
+        HttpUtil.setTransferEncodingChunked(head, true);
+        HttpUtil.setKeepAlive(head, keepsAlive);
+        var _ = context.write(head);
+      }
+    }
+
+    @Override
+    public void end(Status status, Runnable sent) {
+      hasEnded = true;
+      // The next request waits, so that a client that reads nothing holds only one response.
+      var _ =
+          last(status)
+              .addListener(
+                  written -> {
+                    sent.run();
+                    if (keepsAlive && written.isSuccess()) {
+                      next(context);
+                    } else {
+                      var _ = context.close();
+                    }
+                  });
+    }
+
+    private ChannelFuture last(Status status) {
+      if (begun) {
+        if (!status.isOk()) {
+          var _ = context.write(new DefaultHttpContent(bytes(EtcdJson.lateError(status) + "\n")));
+        }
+        return context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+      }
+      if (!status.isOk()) {
+        only.discard();
+        only.append(EtcdJson.error(status));
+      }
+      return only.send(context, JsonServer.httpStatus(status), keepsAlive);
+    }
+  }
+}

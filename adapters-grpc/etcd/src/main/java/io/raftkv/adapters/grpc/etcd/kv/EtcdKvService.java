@@ -1,0 +1,224 @@
+package io.raftkv.adapters.grpc.etcd.kv;
+
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.CallContext;
+import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
+import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
+import io.raftkv.adapters.grpc.etcd.call.ReadYourWrites;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
+import io.raftkv.adapters.grpc.server.CallMemory;
+import io.raftkv.application.admission.Admission;
+import io.raftkv.application.admission.CallerShards;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.RangeDeletion;
+import io.raftkv.application.api.kv.RangeDeletionReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.budget.Reservation;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.command.Comparison;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.protocol.etcd.CompactionRequest;
+import io.raftkv.protocol.etcd.CompactionResponse;
+import io.raftkv.protocol.etcd.DeleteRangeRequest;
+import io.raftkv.protocol.etcd.DeleteRangeResponse;
+import io.raftkv.protocol.etcd.KVGrpc;
+import io.raftkv.protocol.etcd.PutRequest;
+import io.raftkv.protocol.etcd.PutResponse;
+import io.raftkv.protocol.etcd.RangeRequest;
+import io.raftkv.protocol.etcd.RangeResponse;
+import io.raftkv.protocol.etcd.RangeStreamResponse;
+import io.raftkv.protocol.etcd.RequestOp;
+import io.raftkv.protocol.etcd.TxnRequest;
+import io.raftkv.protocol.etcd.TxnResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Reads and writes of keys. */
+public final class EtcdKvService extends KVGrpc.KVImplBase {
+
+  /**
+   * The greatest number of keys that one request deletes. They leave at one revision, and other
+   * writes wait for about a second meanwhile.
+   */
+  private static final int DELETED_AT_ONCE = 100_000;
+
+  private final ResponseHeaders heads;
+  private final RangeReads reads;
+
+  public EtcdKvService(ResponseHeaders heads, RangeReads reads) {
+    this.heads = heads;
+    this.reads = reads;
+  }
+
+  @Override
+  public void range(RangeRequest request, StreamObserver<RangeResponse> client) {
+    Reservation memory = CallMemory.RESERVATION.get();
+    EtcdResponder.of(client, caller -> reads.read(caller, RangePlan.of(request), memory));
+  }
+
+  @Override
+  public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> client) {
+    reads.send(request, client);
+  }
+
+  @Override
+  public void put(PutRequest request, StreamObserver<PutResponse> client) {
+    Reservation memory = CallMemory.RESERVATION.get();
+    EtcdResponder.of(client, caller -> put(caller, request, memory));
+  }
+
+  private CompletableFuture<PutResponse> put(
+      Admission.Granted caller, PutRequest request, Reservation memory) {
+    checkSize(request.getSerializedSize());
+    if (request.getPrevKv() || request.getIgnoreValue() || request.getIgnoreLease()) {
+      TxnRequest txn =
+          TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestPut(request)).build();
+      return run(caller, txn, memory)
+          .thenApply(
+              response ->
+                  response.getResponses(0).getResponsePut().toBuilder()
+                      .setHeader(response.getHeader())
+                      .build());
+    }
+    TxnRequests.check(request);
+    Key key = EtcdMessages.key(request.getKey());
+    return caller
+        .store()
+        .put(TxnRequests.command(key, request), null)
+        .thenApply(
+            reply -> {
+              if (reply instanceof WriteReply.Applied(Outcome.Written(long revision, long _))) {
+                return PutResponse.newBuilder()
+                    .setHeader(heads.of(caller, KeyRange.of(key)).at(revision))
+                    .build();
+              }
+              throw new EtcdException(EtcdErrors.of(reply));
+            });
+  }
+
+  private static void checkSize(int bytes) {
+    if (bytes > EtcdOptions.REQUEST_BYTES_MAX) {
+      throw new EtcdException(EtcdErrors.TOO_LARGE);
+    }
+  }
+
+  @Override
+  public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> client) {
+    Reservation memory = CallMemory.RESERVATION.get();
+    EtcdResponder.of(
+        client,
+        caller ->
+            request.getPrevKv()
+                ? deleteWithPrevious(caller, request, memory)
+                : delete(caller, request));
+  }
+
+  /** Deletes by a transaction, which is refused beforehand if its response would be too large. */
+  private CompletableFuture<DeleteRangeResponse> deleteWithPrevious(
+      Admission.Granted caller, DeleteRangeRequest request, Reservation memory) {
+    TxnRequest txn =
+        TxnRequest.newBuilder()
+            .addSuccess(RequestOp.newBuilder().setRequestDeleteRange(request))
+            .build();
+    return run(caller, txn, memory)
+        .thenApply(
+            response ->
+                response.getResponses(0).getResponseDeleteRange().toBuilder()
+                    .setHeader(response.getHeader())
+                    .build());
+  }
+
+  private CompletableFuture<DeleteRangeResponse> delete(
+      Admission.Granted caller, DeleteRangeRequest request) {
+    KeyRange range = EtcdMessages.range(request.getKey(), request.getRangeEnd());
+    KeyValueStore store = CallContext.store(caller, Action.WRITE_KEYS, range);
+    CompletableFuture<DeleteRangeResponse> response =
+        store
+            .deleteRange(
+                new RangeDeletion(range.isEmpty() ? List.of() : List.of(range), DELETED_AT_ONCE, 0),
+                null)
+            .thenApply(reply -> response(heads.of(caller, range), reply));
+    return range.isEmpty()
+        ? heads.atHome(ReadConsistency.LINEARIZABLE, _ -> response).apply(caller)
+        : response;
+  }
+
+  private static DeleteRangeResponse response(ResponseHeaders heads, RangeDeletionReply reply) {
+    return switch (reply) {
+      case RangeDeletionReply.Done done ->
+          DeleteRangeResponse.newBuilder()
+              .setHeader(heads.at(done.revision()))
+              .setDeleted(done.keys())
+              .build();
+      case RangeDeletionReply.Stopped(long _, WriteReply why) ->
+          throw new EtcdException(EtcdErrors.of(why));
+    };
+  }
+
+  @Override
+  public void txn(TxnRequest request, StreamObserver<TxnResponse> client) {
+    Reservation memory = CallMemory.RESERVATION.get();
+    EtcdResponder.of(client, caller -> run(caller, request, memory));
+  }
+
+  private CompletableFuture<TxnResponse> run(
+      Admission.Granted caller, TxnRequest request, Reservation memory) {
+    checkSize(request.getSerializedSize());
+    return new TxnCall(heads, reads, caller, request, atHome(caller, TxnRequests.of(request)))
+        .run(memory);
+  }
+
+  /** Leads a transaction without keys to the caller's shard, by a condition that always holds. */
+  private static OrderedTransaction atHome(
+      Admission.Granted caller, OrderedTransaction transaction) {
+    if (caller.tenancy().home() == CallerShards.FIRST
+        || transaction.needs().anyMatch(need -> !need.range().isEmpty())) {
+      return transaction;
+    }
+    List<TxnTree.Condition> conditions = new ArrayList<>(transaction.conditions());
+    caller.rights().readable().parts().stream()
+        .limit(1)
+        .forEach(
+            own ->
+                conditions.add(
+                    new TxnTree.Condition(
+                        KeyRange.of(ReadYourWrites.anyKey(own)),
+                        Comparison.Relation.GREATER,
+                        new Comparison.Operand.Version(-1))));
+    return new OrderedTransaction(
+        conditions, transaction.then(), transaction.otherwise(), transaction.readBytes());
+  }
+
+  @Override
+  public void compact(CompactionRequest request, StreamObserver<CompactionResponse> client) {
+    EtcdResponder.of(
+        client,
+        heads.atHome(
+            ReadConsistency.STALE,
+            caller -> {
+              if (request.getRevision() < 1) {
+                throw new EtcdException(EtcdErrors.COMPACTED);
+              }
+              return caller
+                  .store()
+                  .compact(ResponseHeaders.ours(request.getRevision()))
+                  .thenApply(this::compacted);
+            }));
+  }
+
+  private CompactionResponse compacted(WriteReply reply) {
+    if (reply instanceof WriteReply.Applied(Outcome.Compacted _)) {
+      return CompactionResponse.newBuilder().setHeader(heads.now()).build();
+    }
+    throw new EtcdException(EtcdErrors.of(reply));
+  }
+}

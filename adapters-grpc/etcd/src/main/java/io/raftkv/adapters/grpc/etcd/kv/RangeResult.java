@@ -1,0 +1,36 @@
+package io.raftkv.adapters.grpc.etcd.kv;
+
+import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
+import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.protocol.etcd.RangeResponse;
+import io.raftkv.protocol.etcd.ResponseHeader;
+import java.util.List;
+
+/**
+ * The content of a response for a range. It refers to the store's keys, so it takes little memory
+ * until the response is built.
+ *
+ * @param count the number of keys in the whole range
+ */
+record RangeResult(
+    ResponseHeader header, List<KeyEntry> entries, boolean withValues, boolean more, long count) {
+
+  /** Returns the memory that the response takes at most. */
+  long bytes() {
+    return ResponseBudget.bytesOf(entries, withValues);
+  }
+
+  RangeResult withHeader(ResponseHeader other) {
+    return new RangeResult(other, entries, withValues, more, count);
+  }
+
+  RangeResponse response() {
+    RangeResponse.Builder response =
+        RangeResponse.newBuilder().setHeader(header).setCount(count).setMore(more);
+    for (KeyEntry entry : entries) {
+      response.addKvs(EtcdMessages.keyValue(entry, withValues));
+    }
+    return response.build();
+  }
+}

@@ -1,0 +1,142 @@
+package io.raftkv.adapters.grpc.etcd.kv;
+
+import com.google.protobuf.ByteString;
+import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.application.admission.Admission;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.budget.Reservation;
+import io.raftkv.protocol.etcd.DeleteRangeRequest;
+import io.raftkv.protocol.etcd.RangeRequest;
+import io.raftkv.protocol.etcd.RequestOp;
+import io.raftkv.protocol.etcd.TxnRequest;
+import io.raftkv.protocol.etcd.TxnResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The run of one transaction, from its reads of past revisions to its response. */
+record TxnCall(
+    ResponseHeaders heads,
+    RangeReads reads,
+    Admission.Granted caller,
+    TxnRequest request,
+    OrderedTransaction transaction) {
+
+  /** The results of the ranges at past revisions, and their size in the response. */
+  private static final class Past {
+    private final Map<RangeRequest, RangeResult> results = new HashMap<>();
+    private long bytes;
+    private long keys;
+  }
+
+  CompletableFuture<TxnResponse> run(Reservation memory) {
+    List<RangeRequest> past = ranges(request).filter(TxnRequests::isPast).toList();
+    // The reads of the past come first: if one of them fails, nothing of the transaction may be
+    // done.
+    Supplier<CompletableFuture<TxnResponses>> run = () -> readPast(past).thenCompose(this::apply);
+    return (transaction.onlyReads()
+            ? memory.read(() -> run.get().thenApply(this::checked), TxnResponses::bytes)
+            : memory.write(keysAtMost(request), run, TxnResponses::bytes))
+        .thenApply(EtcdResponder::granted)
+        .thenCompose(responses -> reads.build(responses.bytes(), responses::build));
+  }
+
+  private TxnResponses checked(TxnResponses responses) {
+    reads.checkSize(responses.bytes(), responses.keys());
+    return responses;
+  }
+
+  private static Stream<RangeRequest> ranges(TxnRequest request) {
+    return Stream.concat(request.getSuccessList().stream(), request.getFailureList().stream())
+        .flatMap(
+            part ->
+                part.hasRequestRange()
+                    ? Stream.of(part.getRequestRange())
+                    : part.hasRequestTxn() ? ranges(part.getRequestTxn()) : Stream.empty());
+  }
+
+  /** Returns the most keys that the response can have. */
+  private static long keysAtMost(TxnRequest request) {
+    return Math.max(keysAtMost(request.getSuccessList()), keysAtMost(request.getFailureList()));
+  }
+
+  private static long keysAtMost(List<RequestOp> parts) {
+    long keys = 0;
+    for (RequestOp part : parts) {
+      RangeRequest range = part.getRequestRange();
+      DeleteRangeRequest deletion = part.getRequestDeleteRange();
+      keys +=
+          switch (part.getRequestCase()) {
+            case REQUEST_RANGE ->
+                range.getCountOnly() ? 0 : keysAtMost(range.getRangeEnd(), range.getLimit());
+            case REQUEST_PUT -> part.getRequestPut().getPrevKv() ? 1 : 0;
+            case REQUEST_DELETE_RANGE ->
+                deletion.getPrevKv() ? keysAtMost(deletion.getRangeEnd(), 0) : 0;
+            case REQUEST_TXN -> keysAtMost(part.getRequestTxn());
+            case REQUEST_NOT_SET -> 0;
+          };
+    }
+    return keys;
+  }
+
+  private static long keysAtMost(ByteString end, long limit) {
+    if (end.isEmpty()) {
+      return 1;
+    }
+    return limit > 0 ? Math.min(limit, Integer.MAX_VALUE) : Integer.MAX_VALUE;
+  }
+
+  /** Reads one range after the other, so that the reads end as soon as they are too large. */
+  private CompletableFuture<Past> readPast(List<RangeRequest> ranges) {
+    Past past = new Past();
+    CompletableFuture<Past> read = CompletableFuture.completedFuture(past);
+    for (RangeRequest range : ranges) {
+      read =
+          read.thenCompose(_ -> reads.result(caller, RangePlan.of(range), null))
+              .thenApply(
+                  result -> {
+                    past.results.put(range, result);
+                    past.bytes += result.bytes();
+                    past.keys += result.entries().size();
+                    reads.checkSize(past.bytes, past.keys);
+                    return past;
+                  });
+    }
+    return read;
+  }
+
+  private CompletableFuture<TxnResponses> apply(Past past) {
+    // The store counts keys and values, which take a third more as JSON.
+    long room = Math.max(0, reads.budget().largestBytes() - past.bytes) / 4 * 3;
+    return caller
+        .store()
+        .txn(transaction.readingAtMost(room), null)
+        .thenApply(
+            reply ->
+                switch (reply) {
+                  case OrderedTxnReply.Done done ->
+                      new TxnResponses(
+                          request,
+                          done,
+                          heads.of(caller, transaction).at(done.revision()),
+                          past.results,
+                          reads.budget());
+                  case OrderedTxnReply.Invalid(var fault) ->
+                      throw new EtcdException(
+                          fault == OrderedTxnReply.Fault.DUPLICATE_KEY
+                              ? EtcdErrors.DUPLICATE_KEY
+                              : EtcdErrors.TOO_MANY_OPERATIONS);
+                  case OrderedTxnReply.Failed(WriteReply why) ->
+                      throw new EtcdException(EtcdErrors.of(why));
+                  case OrderedTxnReply.Unread _ -> throw new EtcdException(EtcdErrors.TIMED_OUT);
+                });
+  }
+}

@@ -1,0 +1,3 @@
+/** The service KV: ranges, writes and transactions. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.adapters.grpc.etcd.kv;

@@ -1,0 +1,313 @@
+package io.raftkv.adapters.grpc.etcd.lease;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.CallContext;
+import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
+import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.application.admission.Admission;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.LeaseReply;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.protocol.etcd.LeaseGrantRequest;
+import io.raftkv.protocol.etcd.LeaseGrantResponse;
+import io.raftkv.protocol.etcd.LeaseGrpc;
+import io.raftkv.protocol.etcd.LeaseKeepAliveRequest;
+import io.raftkv.protocol.etcd.LeaseKeepAliveResponse;
+import io.raftkv.protocol.etcd.LeaseLeasesRequest;
+import io.raftkv.protocol.etcd.LeaseLeasesResponse;
+import io.raftkv.protocol.etcd.LeaseRevokeRequest;
+import io.raftkv.protocol.etcd.LeaseRevokeResponse;
+import io.raftkv.protocol.etcd.LeaseStatus;
+import io.raftkv.protocol.etcd.LeaseTimeToLiveRequest;
+import io.raftkv.protocol.etcd.LeaseTimeToLiveResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Leases. */
+public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
+  /** The shortest time to live, in seconds. Clients of etcd renew after a third of it. */
+  private static final long SECONDS_MIN = 2;
+
+  /** The longest time to live that clients may ask for, in seconds. */
+  private static final long SECONDS_MAX = 9_000_000_000L;
+
+  private static final int PAGE = 1_000;
+
+  /** The most renewals of a stream that are read before the client has taken their answers. */
+  private static final int UNANSWERED_MAX = 1_024;
+
+  private final ResponseHeaders heads;
+
+  public EtcdLeaseService(ResponseHeaders heads) {
+    this.heads = heads;
+  }
+
+  @Override
+  public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> client) {
+    EtcdResponder.of(
+        client,
+        heads.atHome(
+            ReadConsistency.STALE,
+            caller -> {
+              if (request.getTTL() > SECONDS_MAX) {
+                throw new EtcdException(EtcdErrors.LEASE_TOO_LONG);
+              }
+              if (request.getID() < 0) {
+                throw EtcdErrors.unsupported("the id of a lease must be above 0");
+              }
+              long seconds = Math.max(SECONDS_MIN, request.getTTL());
+              return caller
+                  .store()
+                  .leases()
+                  .grant(Duration.ofSeconds(seconds), request.getID())
+                  .thenApply(
+                      reply -> {
+                        Leases.Held lease = done(reply);
+                        return LeaseGrantResponse.newBuilder()
+                            .setHeader(heads.now())
+                            .setID(lease.id())
+                            .setTTL(lease.timeToLive().toSeconds())
+                            .build();
+                      });
+            }));
+  }
+
+  private static <T> T done(LeaseReply<T> reply) {
+    return switch (reply) {
+      case LeaseReply.Done<T>(T result) -> result;
+      case LeaseReply.Failed<T>(WriteReply why) -> throw new EtcdException(EtcdErrors.of(why));
+    };
+  }
+
+  /**
+   * Returns the leases if the caller may read all keys of one lease, or of all. Our own APIs leave
+   * out the other keys instead.
+   *
+   * @param id the lease; {@link Leases#ANY_ID} for all
+   */
+  private static CompletableFuture<Leases> whole(Admission.Granted caller, long id) {
+    Leases leases = caller.store().leases();
+    KeyRanges readable = caller.rights().readable();
+    return readable.isAll()
+        ? CompletableFuture.completedFuture(leases)
+        : leases
+            .hasOnly(id, readable)
+            .thenApply(
+                reply -> {
+                  if (done(reply)) {
+                    return leases;
+                  }
+                  throw new EtcdException(EtcdErrors.DENIED);
+                });
+  }
+
+  private static boolean isGone(LeaseReply<?> reply) {
+    return reply instanceof LeaseReply.Failed<?>(WriteReply.Applied(Outcome.LeaseNotFound _));
+  }
+
+  @Override
+  public void leaseRevoke(LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> client) {
+    EtcdResponder.of(
+        client,
+        heads.atHome(
+            ReadConsistency.LINEARIZABLE,
+            caller -> {
+              requirePositive(request.getID());
+              return caller
+                  .store()
+                  .leases()
+                  .revoke(request.getID())
+                  .thenApply(
+                      reply ->
+                          LeaseRevokeResponse.newBuilder()
+                              .setHeader(heads.at(done(reply).revision()))
+                              .build());
+            }));
+  }
+
+  private static void requirePositive(long id) {
+    if (id <= 0) {
+      throw new EtcdException(EtcdErrors.LEASE_NOT_FOUND);
+    }
+  }
+
+  @Override
+  public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
+      StreamObserver<LeaseKeepAliveResponse> client) {
+    return new Renewals(
+        (ServerCallStreamObserver<LeaseKeepAliveResponse>) client, CallContext.CURRENT.get());
+  }
+
+  /** A stream of renewals, which are answered in their order. gRPC calls it on one thread. */
+  private final class Renewals implements StreamObserver<LeaseKeepAliveRequest> {
+    private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
+    private final CallContext visit;
+    private final AtomicInteger answered = new AtomicInteger(); // since it asked for requests
+    private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+
+    Renewals(ServerCallStreamObserver<LeaseKeepAliveResponse> client, CallContext visit) {
+      this.client = client;
+      this.visit = visit;
+      client.setOnCancelHandler(() -> {});
+      client.setOnReadyHandler(this::requestMore);
+      client.disableAutoRequest();
+      client.request(UNANSWERED_MAX);
+    }
+
+    private void send(LeaseKeepAliveResponse response) {
+      client.onNext(response);
+      answered.incrementAndGet();
+      requestMore();
+    }
+
+    private void requestMore() {
+      int count = client.isReady() ? answered.getAndSet(0) : 0;
+      if (count > 0) {
+        client.request(count);
+      }
+    }
+
+    @Override
+    public void onNext(LeaseKeepAliveRequest request) {
+      CompletableFuture<LeaseKeepAliveResponse> response = new CompletableFuture<>();
+      visit.enter(
+          caller -> renew(caller, request.getID(), response),
+          why -> response.completeExceptionally(new EtcdException(why)));
+      last = last.thenCombine(response, (_, made) -> made).thenAccept(this::send);
+      var _ =
+          last.exceptionally(
+              fault -> {
+                fail(fault);
+                return null;
+              });
+    }
+
+    private void renew(
+        Admission.Granted caller, long id, CompletableFuture<LeaseKeepAliveResponse> response) {
+      var _ =
+          heads
+              .atHome(
+                  ReadConsistency.STALE,
+                  _ -> caller.store().leases().renew(id).thenApply(reply -> response(id, reply)))
+              .apply(caller)
+              .whenComplete(
+                  (made, fault) -> {
+                    if (fault == null) {
+                      response.complete(made);
+                    } else {
+                      response.completeExceptionally(fault);
+                    }
+                  });
+    }
+
+    private void fail(Throwable fault) {
+      try {
+        client.onError(EtcdResponder.statusOf(fault).asRuntimeException());
+      } catch (IllegalStateException closed) {
+        // An earlier renewal has ended the stream with an error.
+      }
+    }
+
+    private LeaseKeepAliveResponse response(long id, LeaseReply<Leases.Held> reply) {
+      return LeaseKeepAliveResponse.newBuilder()
+          .setHeader(heads.now())
+          .setID(id)
+          .setTTL(isGone(reply) ? 0 : done(reply).timeToLive().toSeconds())
+          .build();
+    }
+
+    @Override
+    public void onError(Throwable cancelled) {
+      // The client has gone. Its leases live on until their time has run out.
+    }
+
+    @Override
+    public void onCompleted() {
+      var _ = last.thenRun(client::onCompleted);
+    }
+  }
+
+  @Override
+  public void leaseTimeToLive(
+      LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> client) {
+    EtcdResponder.of(
+        client,
+        heads.atHome(
+            ReadConsistency.STALE,
+            caller ->
+                (request.getKeys()
+                        ? whole(caller, request.getID())
+                        : CompletableFuture.completedFuture(caller.store().leases()))
+                    .thenCompose(
+                        leases ->
+                            leases.show(
+                                request.getID(), request.getKeys() ? Integer.MAX_VALUE - 1 : 0))
+                    .thenApply(reply -> remaining(request.getID(), reply))));
+  }
+
+  private LeaseTimeToLiveResponse remaining(long id, LeaseReply<Leases.LeaseDetails> reply) {
+    LeaseTimeToLiveResponse.Builder response =
+        LeaseTimeToLiveResponse.newBuilder().setHeader(heads.now()).setID(id);
+    if (isGone(reply)) {
+      return response.setTTL(-1).build();
+    }
+    Leases.LeaseDetails shown = done(reply);
+    for (Key key : shown.keys()) {
+      response.addKeys(EtcdMessages.bytes(key));
+    }
+    return response
+        .setTTL(shown.lease().remaining().toSeconds())
+        .setGrantedTTL(shown.lease().timeToLive().toSeconds())
+        .build();
+  }
+
+  @Override
+  public void leaseLeases(LeaseLeasesRequest request, StreamObserver<LeaseLeasesResponse> client) {
+    EtcdResponder.of(
+        client,
+        heads.atHome(
+            ReadConsistency.STALE,
+            caller ->
+                whole(caller, Leases.ANY_ID)
+                    .thenCompose(EtcdLeaseService::all)
+                    .thenApply(
+                        leases -> {
+                          LeaseLeasesResponse.Builder response =
+                              LeaseLeasesResponse.newBuilder().setHeader(heads.now());
+                          leases.forEach(
+                              lease ->
+                                  response.addLeases(LeaseStatus.newBuilder().setID(lease.id())));
+                          return response.build();
+                        })));
+  }
+
+  /** Returns all leases. */
+  public static CompletableFuture<List<Leases.Held>> all(Leases leases) {
+    return addPage(leases, 0, new ArrayList<>());
+  }
+
+  private static CompletableFuture<List<Leases.Held>> addPage(
+      Leases leases, long after, List<Leases.Held> found) {
+    return leases
+        .list(after, PAGE)
+        .thenCompose(
+            reply -> {
+              Leases.Page page = done(reply);
+              found.addAll(page.leases());
+              return page.hasMore()
+                  ? addPage(leases, page.leases().getLast().id(), found)
+                  : CompletableFuture.completedFuture(found);
+            });
+  }
+}

@@ -1,0 +1,118 @@
+package io.raftkv.adapters.grpc.etcd.lease;
+
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import io.raftkv.adapters.grpc.etcd.call.EtcdMessages;
+import io.raftkv.adapters.grpc.etcd.call.EtcdResponder;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.lock.LockReply;
+import io.raftkv.application.api.lock.Locks;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.protocol.etcd.LockGrpc;
+import io.raftkv.protocol.etcd.LockRequest;
+import io.raftkv.protocol.etcd.LockResponse;
+import io.raftkv.protocol.etcd.UnlockRequest;
+import io.raftkv.protocol.etcd.UnlockResponse;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Locks. */
+public final class EtcdLockService extends LockGrpc.LockImplBase {
+  /** The time to live of a lock whose client has no lease. Nobody renews it. */
+  static final Duration WITHOUT_LEASE = Duration.ofSeconds(60);
+
+  private static final Status DIVIDED =
+      Status.FAILED_PRECONDITION.withDescription(
+          "etcdserver: a border between shards cuts this lock's queue; choose another name");
+
+  private final ResponseHeaders heads;
+
+  public EtcdLockService(ResponseHeaders heads) {
+    this.heads = heads;
+  }
+
+  @Override
+  public void lock(LockRequest request, StreamObserver<LockResponse> client) {
+    EtcdResponder.of(
+        client,
+        heads.atLock(
+            request.getName(),
+            caller ->
+                acquired(
+                        caller
+                            .locks()
+                            .acquire(
+                                new Locks.Request(
+                                    EtcdMessages.key(request.getName()),
+                                    request.getLease(),
+                                    WITHOUT_LEASE,
+                                    Value.EMPTY,
+                                    Locks.UNLIMITED,
+                                    false)))
+                    .thenApply(
+                        contender ->
+                            LockResponse.newBuilder()
+                                .setKey(EtcdMessages.bytes(contender.key()))
+                                .build())));
+  }
+
+  /** Waits until the contender is first. It leaves the queue if the client goes before that. */
+  static CompletableFuture<Locks.Contender> acquired(Locks.Pending<Locks.Acquired> pending) {
+    return EtcdResponder.untilCancelled(Context.current(), pending)
+        .thenApply(reply -> done(reply, EtcdErrors.LEASE_NOT_FOUND).contender());
+  }
+
+  /**
+   * Returns the result, or throws the error for a request without one.
+   *
+   * @param lost the error if the contender is not in the queue any more
+   */
+  static <T> T done(LockReply<T> reply, Status lost) {
+    return switch (reply) {
+      case LockReply.Done<T>(T result) -> result;
+      case LockReply.Taken<T> _ -> throw new EtcdException(EtcdErrors.TIMED_OUT);
+      case LockReply.Lost<T> _ -> throw new EtcdException(lost);
+      case LockReply.Unwatched<T>(WatchSignal.Ended why) ->
+          throw new EtcdException(
+              switch (why) {
+                case WatchSignal.Refused(var refusal) -> EtcdErrors.of(refusal);
+                case WatchSignal.Denied(var denial) -> EtcdErrors.of(denial);
+                case WatchSignal.TokenExpired _ -> EtcdErrors.INVALID_TOKEN;
+                case WatchSignal.Compacted _ -> DIVIDED;
+                case WatchSignal.Failed _ -> EtcdErrors.STOPPED;
+              });
+      case LockReply.Failed<T>(WriteReply why) -> throw new EtcdException(EtcdErrors.of(why));
+    };
+  }
+
+  @Override
+  public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> client) {
+    EtcdResponder.of(
+        client,
+        caller -> {
+          Key key = EtcdMessages.key(request.getKey());
+          return caller
+              .store()
+              .delete(key, Precondition.NONE, null)
+              .thenApply(
+                  reply -> {
+                    if (reply
+                        instanceof WriteReply.Applied(Outcome.Deleted(long revision, boolean _))) {
+                      return UnlockResponse.newBuilder()
+                          .setHeader(heads.of(caller, KeyRange.of(key)).at(revision))
+                          .build();
+                    }
+                    throw new EtcdException(EtcdErrors.of(reply));
+                  });
+        });
+  }
+}

@@ -1,0 +1,66 @@
+package io.raftkv.adapters.grpc.etcd.watch;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.CallContext;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.adapters.grpc.server.CallMemory;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.budget.WatchBuffer;
+import io.raftkv.protocol.etcd.WatchGrpc;
+import io.raftkv.protocol.etcd.WatchRequest;
+import io.raftkv.protocol.etcd.WatchResponse;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/** Watches. Each stream can have any number of them. */
+public final class EtcdWatchService extends WatchGrpc.WatchImplBase {
+  /** The time without a leader after which streams end whose clients asked for that. */
+  private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+  private final ResponseHeaders heads;
+  private final ChangeEvents events = new ChangeEvents();
+  private final Cluster cluster;
+  private final LongSupplier nanoTime;
+  private final Set<EtcdWatchStream> streams = ConcurrentHashMap.newKeySet();
+  private volatile long ledNanos;
+
+  public EtcdWatchService(ResponseHeaders heads, Cluster cluster, LongSupplier nanoTime) {
+    this.heads = heads;
+    this.cluster = cluster;
+    this.nanoTime = nanoTime;
+    this.ledNanos = nanoTime.getAsLong();
+  }
+
+  @Override
+  public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> observer) {
+    ServerCallStreamObserver<WatchResponse> client =
+        (ServerCallStreamObserver<WatchResponse>) observer;
+    WatchBuffer buffer = CallMemory.RESERVATION.get().forWatches(client::isReady);
+    EtcdWatchStream stream =
+        new EtcdWatchStream(client, buffer, CallContext.CURRENT.get(), heads, events);
+    streams.add(stream);
+    client.setOnReadyHandler(stream::ready);
+    client.setOnCancelHandler(() -> end(stream));
+    client.setOnCloseHandler(() -> end(stream));
+    stream.start();
+    return stream;
+  }
+
+  private void end(EtcdWatchStream stream) {
+    streams.remove(stream);
+    stream.cancel();
+  }
+
+  /** Ends the streams that need a leader, if there has been none for long. Called regularly. */
+  public void look() {
+    long now = nanoTime.getAsLong();
+    if (cluster.leadership().leaderId() != null) {
+      ledNanos = now;
+    } else if (now - ledNanos > PATIENCE.toNanos()) {
+      streams.forEach(EtcdWatchStream::lostLeader);
+    }
+  }
+}

@@ -1,0 +1,384 @@
+package io.raftkv.adapters.grpc.etcd.watch;
+
+import io.grpc.Status;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.etcd.call.CallContext;
+import io.raftkv.adapters.grpc.etcd.call.EtcdErrors;
+import io.raftkv.adapters.grpc.etcd.call.EtcdException;
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.application.admission.Admission;
+import io.raftkv.application.budget.WatchBuffer;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.protocol.etcd.WatchCreateRequest;
+import io.raftkv.protocol.etcd.WatchRequest;
+import io.raftkv.protocol.etcd.WatchResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SequencedSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watches of one stream. The client's requests to create and cancel watches are answered in
+ * their order. Thread-safe: requests, signals and the transport come on different threads.
+ */
+final class EtcdWatchStream implements StreamObserver<WatchRequest> {
+  /** The id in responses that belong to no watch. */
+  static final long NO_WATCH = -1;
+
+  /**
+   * The number of requests without an answer, or with one that the client has not read, at which
+   * the stream reads no more of them.
+   */
+  private static final int OPEN_REQUESTS_MAX = 1024;
+
+  private final ServerCallStreamObserver<WatchResponse> client;
+  private final WatchBuffer buffer;
+  private final CallContext visit;
+  private final ResponseHeaders heads;
+  private final ChangeEvents events;
+  private final AtomicInteger collectedBytes = new AtomicInteger();
+  // Guarded by this.
+  private final Map<Long, KeyWatch> watches = new HashMap<>();
+  private final Queue<Reply> replies = new ArrayDeque<>();
+  private final StreamProgress progress = new StreamProgress(watches.values(), this::send);
+  private final SequencedSet<KeyWatch> waiting = new LinkedHashSet<>(); // for the client to read
+  private @Nullable KeyWatch resumed; // the one that has left the waiting ones, until it pauses
+  private int unreadReplies;
+  private boolean wantsRequest = true;
+  private long nextId;
+  private long newestHeader; // the greatest of our revisions in the headers of this stream
+  private boolean halfClosed;
+  private boolean ended;
+
+  /** The place of a request in the order of answers. */
+  static final class Reply {
+    private final List<WatchResponse> responses = new ArrayList<>(); // the first is the answer
+    private @Nullable KeyWatch watch; // the one that the request has created
+    private volatile boolean isSent;
+  }
+
+  EtcdWatchStream(
+      ServerCallStreamObserver<WatchResponse> client,
+      WatchBuffer buffer,
+      CallContext visit,
+      ResponseHeaders heads,
+      ChangeEvents events) {
+    this.client = client;
+    this.buffer = buffer;
+    this.visit = visit;
+    this.heads = heads;
+    this.events = events;
+  }
+
+  /** Begins to read requests. */
+  synchronized void start() {
+    client.disableAutoRequest();
+    readRequest();
+  }
+
+  @Override
+  public void onNext(WatchRequest request) {
+    switch (request.getRequestUnionCase()) {
+      case CREATE_REQUEST -> create(request.getCreateRequest());
+      case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+      case PROGRESS_REQUEST -> requestProgress();
+      case REQUESTUNION_NOT_SET -> handled(); // as in etcd
+    }
+  }
+
+  /** Allows the next request. It may refer to the watch that this one has created. */
+  private synchronized void handled() {
+    wantsRequest = true;
+    proceed();
+  }
+
+  /** Does what has waited for the client, for an answer, or for a watch. */
+  private void proceed() {
+    if (ended) {
+      return;
+    }
+    if (client.isReady()) {
+      unreadReplies = 0;
+      progress.begin();
+      // One at a time: all at once would find the client busy again, and cost their number squared.
+      if (resumed == null && !waiting.isEmpty()) {
+        resumed = waiting.removeFirst();
+        resumed.ready();
+      }
+    }
+    readRequest();
+    if (halfClosed && !ended && watches.isEmpty() && replies.isEmpty()) {
+      ended = true;
+      client.onCompleted();
+    }
+  }
+
+  private void readRequest() {
+    if (wantsRequest && replies.size() + unreadReplies < OPEN_REQUESTS_MAX) {
+      wantsRequest = false;
+      client.request(1);
+    }
+  }
+
+  private synchronized Reply nextReply() {
+    Reply reply = new Reply();
+    replies.add(reply);
+    return reply;
+  }
+
+  private void create(WatchCreateRequest request) {
+    Reply reply = nextReply();
+    visit.enter(
+        caller -> {
+          try {
+            open(request, caller, reply);
+          } catch (EtcdException fault) {
+            refuse(reply, heads.of(caller), reason(fault.status()));
+          }
+          handled();
+        },
+        why -> {
+          refuse(reply, heads, reason(why));
+          handled();
+        });
+  }
+
+  private void open(WatchCreateRequest request, Admission.Granted caller, Reply reply) {
+    KeyRange range = KeyWatch.range(request);
+    if (range == null || request.getStartRevision() < 0) {
+      refuse(
+          reply,
+          heads.of(caller),
+          range == null ? "mvcc: watcher range is empty" : "mvcc: the start revision is negative");
+      return;
+    }
+    KeyWatch watch = new KeyWatch(this, reply, request, caller, range, heads, events);
+    long id = request.getWatchId();
+    synchronized (this) {
+      if (ended) {
+        return;
+      }
+      if (id != 0 && watches.containsKey(id)) {
+        refuse(reply, heads.of(caller), "mvcc: duplicate watch ID provided on the WatchStream");
+        return;
+      }
+      while (id == 0 && watches.containsKey(nextId)) {
+        nextId++;
+      }
+      watch.id(id == 0 ? nextId++ : id);
+      watches.put(watch.id(), watch);
+      reply.watch = watch;
+      progress.add(watch);
+    }
+    watch.open(buffer);
+  }
+
+  /** Returns the text by which clients recognize an error in a response. */
+  static String reason(Status status) {
+    String code = status.getCode().name();
+    StringBuilder words = new StringBuilder("rpc error: code = ");
+    for (String word : code.split("_", -1)) {
+      words.append(word.charAt(0)).append(word.substring(1).toLowerCase(java.util.Locale.ROOT));
+    }
+    return words.append(" desc = ").append(status.getDescription()).toString();
+  }
+
+  private void refuse(Reply reply, ResponseHeaders from, String reason) {
+    answer(
+        reply,
+        WatchResponse.newBuilder()
+            .setHeader(from.now())
+            .setWatchId(NO_WATCH)
+            .setCreated(true)
+            .setCanceled(true)
+            .setCancelReason(reason)
+            .build());
+  }
+
+  /** Sends a response that belongs to a request, once all earlier requests are answered. */
+  private synchronized void answer(Reply reply, WatchResponse response) {
+    if (reply.isSent) {
+      send(response);
+      return;
+    }
+    reply.responses.add(response);
+    while (!replies.isEmpty() && !replies.peek().responses.isEmpty()) {
+      Reply first = replies.remove();
+      first.responses.forEach(this::send);
+      first.responses.clear();
+      first.isSent = true;
+      unreadReplies++;
+      if (!first.equals(reply) && first.watch != null && isOpen(first.watch)) {
+        waiting.add(first.watch); // it may have held back events
+      }
+    }
+    proceed();
+  }
+
+  private boolean isOpen(KeyWatch watch) {
+    return watch.equals(watches.get(watch.id()));
+  }
+
+  /**
+   * Sends a response of a watch, unless the client has cancelled the watch.
+   *
+   * @param revision the revision after which the client would resume the watch; 0 if the response
+   *     says nothing about that
+   */
+  synchronized void send(KeyWatch watch, WatchResponse response, long revision) {
+    if (isOpen(watch)) {
+      watch.sent(revision);
+      progress.sent(revision);
+      answer(watch.reply(), response);
+    }
+  }
+
+  /**
+   * Sends events up to the revision. The header has that revision, unless an earlier header of the
+   * stream had a higher one. It goes no higher than needed, since some clients resume after it.
+   */
+  synchronized void sendEvents(KeyWatch watch, WatchResponse.Builder events, long revision) {
+    ResponseHeaders group = watch.heads();
+    // The earlier header may have been that of another shard.
+    long earlier = newestHeader > revision ? Math.min(newestHeader, group.ownWrites().last()) : 0;
+    send(watch, events.setHeader(group.at(Math.max(revision, earlier))).build(), revision);
+  }
+
+  private void send(WatchResponse response) {
+    if (!ended) {
+      long revision = ResponseHeaders.ours(response.getHeader().getRevision());
+      newestHeader = Math.max(newestHeader, revision);
+      progress.sent(revision);
+      client.onNext(response);
+    }
+  }
+
+  /** Returns whether the watch may send events. If not, it is told when it may. */
+  boolean isReady(KeyWatch watch) {
+    return (watch.reply().isSent && client.isReady()) || !holdBack(watch);
+  }
+
+  private synchronized boolean holdBack(KeyWatch watch) {
+    if (watch.reply().isSent) {
+      if (client.isReady()) {
+        return false;
+      }
+      if (isOpen(watch)) {
+        waiting.add(watch);
+      }
+    }
+    progress.excuseRound();
+    return true;
+  }
+
+  /** Notes that a watch has sent what it could. */
+  synchronized void paused(KeyWatch watch) {
+    if (watch.equals(resumed)) {
+      resumed = null;
+      proceed();
+    }
+  }
+
+  /**
+   * Notes that a watch has collected events, or has sent them, which is a negative number of bytes.
+   * Returns the size of the events that all watches have collected. The transport does not count
+   * these events, so there must not be many.
+   */
+  int collect(int bytes) {
+    return collectedBytes.addAndGet(bytes);
+  }
+
+  /** Cancels a watch. As in etcd, an unknown id gets no answer. */
+  private synchronized void cancel(long id) {
+    KeyWatch watch = watches.get(id);
+    if (watch != null) {
+      WatchResponse.Builder response =
+          WatchResponse.newBuilder().setHeader(watch.heads().now()).setWatchId(id);
+      if (!watch.reply().isSent && watch.reply().responses.isEmpty()) {
+        answer(watch.reply(), response.clone().setCreated(true).build());
+      }
+      answer(nextReply(), response.setCanceled(true).build());
+      watch.cancel();
+      remove(watch);
+    }
+    handled();
+  }
+
+  synchronized void remove(KeyWatch watch) {
+    if (watches.remove(watch.id(), watch)) {
+      waiting.remove(watch);
+      if (watch.equals(resumed)) {
+        resumed = null;
+      }
+      progress.remove(watch);
+      proceed();
+    }
+  }
+
+  private synchronized void requestProgress() {
+    progress.request();
+    handled();
+  }
+
+  /**
+   * Takes the progress of a watch, which has sent all its events up to the revision.
+   *
+   * @param isPeriodic whether the watch also reports progress that nobody has asked for
+   */
+  synchronized void progressed(KeyWatch watch, long revision, boolean isPeriodic) {
+    boolean isOwn = watch.takeOwnProgress();
+    if (isOwn) {
+      watch.sendProgress(revision);
+    }
+    if (!progress.answer(watch, revision) && !isOwn && isPeriodic) {
+      watch.sendProgress(revision);
+    }
+    proceed();
+  }
+
+  /** Goes on with what has waited for the client to read. */
+  synchronized void ready() {
+    proceed();
+  }
+
+  /** Ends all watches, since the client has gone. */
+  synchronized void cancel() {
+    ended = true;
+    watches.values().forEach(KeyWatch::cancel);
+    watches.clear();
+    waiting.clear();
+  }
+
+  /** Ends the stream with an error, after which clients go on at another node. */
+  synchronized void fail(Status why) {
+    if (!ended) {
+      cancel();
+      client.onError(why.asRuntimeException());
+    }
+  }
+
+  void lostLeader() {
+    if (visit.needsLeader()) {
+      fail(EtcdErrors.NO_LEADER);
+    }
+  }
+
+  @Override
+  public void onError(Throwable cancelled) {
+    cancel();
+  }
+
+  /** Notes that the client sends nothing more. Its watches go on, as in etcd. */
+  @Override
+  public synchronized void onCompleted() {
+    halfClosed = true;
+    proceed();
+  }
+}

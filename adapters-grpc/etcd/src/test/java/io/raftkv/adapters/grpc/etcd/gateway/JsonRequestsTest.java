@@ -1,0 +1,127 @@
+package io.raftkv.adapters.grpc.etcd.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
+import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
+import io.raftkv.adapters.grpc.server.RequestMemory;
+import io.raftkv.application.budget.ByteBudget;
+import io.raftkv.protocol.etcd.KVGrpc;
+import io.raftkv.protocol.etcd.PutRequest;
+import io.raftkv.protocol.etcd.PutResponse;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The memory of a connection whose client stalls, or sends requests ahead of the answers. */
+final class JsonRequestsTest {
+  private static final String BODY = "{\"value\":\"" + "A".repeat(20_000) + "\"}";
+  private static final String PUT =
+      "POST /v3/kv/put HTTP/1.1\r\nContent-Length: " + BODY.length() + "\r\n\r\n" + BODY;
+  private static final Pattern STATUS = Pattern.compile("HTTP/1.1 (\\d+)");
+
+  private final Queue<ServerCall<PutRequest, PutResponse>> calls = new ArrayDeque<>();
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final ServedEtcd served;
+  private final ByteBudget budget;
+
+  JsonRequestsTest() throws IOException {
+    served = new ServedEtcd();
+    budget = served.useCases.requests();
+    ServerServiceDefinition puts =
+        ServerServiceDefinition.builder(KVGrpc.SERVICE_NAME)
+            .addMethod(
+                KVGrpc.getPutMethod(),
+                (call, _) -> {
+                  calls.add(call);
+                  return new ServerCall.Listener<>() {};
+                })
+            .build();
+    channel.freezeTime();
+    JsonConnection.addTo(channel.pipeline(), new JsonServer(List.of(puts), served.useCases, false));
+  }
+
+  @AfterEach
+  void stop() {
+    var _ = channel.finishAndReleaseAll();
+    served.close();
+  }
+
+  private void send(String text) {
+    var _ = channel.writeInbound(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8));
+  }
+
+  private void answer() {
+    ServerCall<PutRequest, PutResponse> call = calls.remove();
+    call.sendMessage(PutResponse.getDefaultInstance());
+    call.close(Status.OK, new Metadata());
+    channel.runPendingTasks();
+  }
+
+  private void waitForTheTimeout() {
+    channel.advanceTimeBy(RequestMemory.READ_TIMEOUT.toSeconds() + 1, TimeUnit.SECONDS);
+    channel.runPendingTasks();
+  }
+
+  private List<String> statuses() {
+    StringBuilder text = new StringBuilder();
+    channel
+        .outboundMessages()
+        .forEach(part -> text.append(((ByteBuf) part).toString(StandardCharsets.UTF_8)));
+    return STATUS.matcher(text).results().map(status -> status.group(1)).toList();
+  }
+
+  @Test
+  void aBodyThatStallsLosesItsMemory() {
+    send(PUT.substring(0, 15_000));
+    assertTrue(budget.taken() > 0);
+    waitForTheTimeout();
+    assertEquals(0, budget.taken());
+
+    send(PUT.substring(15_000) + PUT);
+    waitForTheTimeout(); // which does not concern a whole request
+    answer();
+    assertEquals(List.of("503", "200"), statuses());
+  }
+
+  @Test
+  void anAnsweredRequestLosesItsMemoryWhileOthersWait() {
+    send(PUT);
+    for (int i = 0; i < 5; i++) {
+      send(PUT);
+      answer();
+      assertEquals(BODY.length(), budget.taken());
+    }
+    send(PUT.substring(0, PUT.length() - 1));
+    answer();
+    assertEquals(BODY.length() - 1, budget.taken());
+  }
+
+  @Test
+  void requestsBehindARefusedOneAreAnsweredInTheirOrder() {
+    send(PUT);
+    long rest = ServedEtcd.REQUEST_MEMORY_BYTES - budget.taken();
+    assertTrue(budget.take(rest));
+    send(PUT);
+    budget.give(rest);
+    send("GET /absent HTTP/1.1\r\n\r\n" + PUT);
+
+    answer();
+    assertEquals(List.of("200", "503", "404"), statuses());
+    answer();
+    assertEquals(0, budget.taken());
+  }
+}

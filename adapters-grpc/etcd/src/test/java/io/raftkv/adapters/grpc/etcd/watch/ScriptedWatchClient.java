@@ -1,0 +1,19 @@
+package io.raftkv.adapters.grpc.etcd.watch;
+
+import io.raftkv.adapters.grpc.etcd.call.ResponseHeaders;
+import io.raftkv.adapters.grpc.etcd.call.ScriptedClient;
+import io.raftkv.adapters.grpc.etcd.fixture.ServedEtcd;
+import io.raftkv.protocol.etcd.WatchRequest;
+import io.raftkv.protocol.etcd.WatchResponse;
+
+/** A scripted client of a watch stream. */
+final class ScriptedWatchClient extends ScriptedClient<WatchRequest, WatchResponse> {
+  ScriptedWatchClient(ServedEtcd served) {
+    ResponseHeaders heads = new ResponseHeaders(served.cluster, served.useCases.node());
+    open(served, new EtcdWatchService(heads, served.cluster, System::nanoTime)::watch);
+  }
+
+  void send(WatchRequest.Builder request) {
+    send(request.build());
+  }
+}

@@ -1,0 +1,148 @@
+package io.raftkv.adapters.grpc.call;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.server.CallMemory;
+import io.raftkv.adapters.grpc.server.InternalErrors;
+import io.raftkv.adapters.grpc.server.Statuses;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.budget.Reservation;
+import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.budget.ResponseSizes;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.application.problem.Problems;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The response to one call. For one thread at a time. A client that has gone causes no error. */
+public final class UnaryResponder<R> {
+  private final ServerCallStreamObserver<R> client;
+
+  private final Reservation reservation = CallMemory.RESERVATION.get();
+
+  private UnaryResponder(StreamObserver<R> client) {
+    this.client = (ServerCallStreamObserver<R>) client;
+    this.client.setOnCancelHandler(() -> {}); // otherwise responses to cancelled calls throw
+  }
+
+  /** Handles a call, and answers with an error if the handler throws. */
+  public static <R> void handle(StreamObserver<R> client, Consumer<UnaryResponder<R>> handler) {
+    UnaryResponder<R> answer = new UnaryResponder<>(client);
+    answer.guarded(() -> handler.accept(answer));
+  }
+
+  /** Waits for the reply, and sends the response that is made from it. */
+  public <T> void respond(CompletableFuture<T> reply, Function<T, R> response) {
+    await(reply, ended -> send(response.apply(ended)));
+  }
+
+  /** Reads a key, and sends the response once there is memory for it. */
+  public void read(Supplier<CompletableFuture<ReadReply>> read, Function<ReadReply, R> response) {
+    respondGranted(reservation.read(read, ResponseSizes::of), response);
+  }
+
+  /** Returns the memory for the response. */
+  public Reservation reservation() {
+    return reservation;
+  }
+
+  /** Sends the response to a read or write that went through the {@link #reservation}. */
+  public <T> void respondGranted(CompletableFuture<Optional<T>> reply, Function<T, R> response) {
+    respond(
+        reply,
+        granted ->
+            response.apply(
+                granted.orElseThrow(() -> new CallException(Problems.noMemoryForAnswer()))));
+  }
+
+  /** Waits for the reply, and makes the response on another thread because that may take long. */
+  public <T> void respondOn(
+      Executor executor, CompletableFuture<T> reply, Function<T, R> response) {
+    var _ =
+        reply.whenCompleteAsync(
+            (ended, fault) -> settled(ended, fault, it -> send(response.apply(it))), executor);
+  }
+
+  /** Reads a page on another thread, because that may take long, and sends the response. */
+  public void respond(
+      KeyValueStore store,
+      Executor executor,
+      PageQuery query,
+      Function<PageReply.Page, R> response) {
+    boolean withValues = query.valueBytes() < Long.MAX_VALUE;
+    respondGranted(
+        reservation.read(
+            () ->
+                CompletableFuture.runAsync(() -> {}, executor).thenCompose(_ -> store.scan(query)),
+            reply ->
+                reply instanceof PageReply.Page page
+                    ? ResponseBudget.bytesOf(page.entries(), withValues)
+                    : 0),
+        reply -> response.apply(found(reply)));
+  }
+
+  private static PageReply.Page found(PageReply reply) {
+    return switch (reply) {
+      case PageReply.Page page -> page;
+      case ReadFailure failure -> throw new CallException(Problems.of(failure));
+    };
+  }
+
+  /** Starts a stream that sends its own messages. Answers with an error if the request is bad. */
+  public static <R> void openStream(StreamObserver<R> client, Runnable start) {
+    try {
+      start.run();
+    } catch (CallException fault) {
+      client.onError(error(fault.problem()));
+    }
+  }
+
+  private <T> void await(CompletableFuture<T> reply, Consumer<T> then) {
+    var _ = reply.whenComplete((ended, fault) -> settled(ended, fault, then));
+  }
+
+  private <T> void settled(T ended, @Nullable Throwable fault, Consumer<T> then) {
+    if (fault == null) {
+      guarded(() -> then.accept(ended));
+    } else {
+      failInternally(fault);
+    }
+  }
+
+  private void guarded(Runnable handler) {
+    try {
+      handler.run();
+    } catch (CallException fault) {
+      fail(fault.problem());
+    } catch (RuntimeException | Error fault) { // nothing else would answer on this thread
+      failInternally(fault);
+    }
+  }
+
+  public void send(R response) {
+    client.onNext(response);
+    client.onCompleted();
+  }
+
+  private void fail(Problem problem) {
+    client.onError(error(problem));
+  }
+
+  public static StatusRuntimeException error(Problem problem) {
+    return Statuses.of(problem).asRuntimeException(Statuses.trailers(problem));
+  }
+
+  private void failInternally(Throwable fault) {
+    client.onError(InternalErrors.statusOf(fault).asRuntimeException());
+  }
+}

@@ -1,0 +1,58 @@
+package io.raftkv.adapters.grpc.server;
+
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.raftkv.application.admission.ClientNetwork;
+import io.raftkv.application.api.Origin;
+import io.raftkv.application.trace.RequestTrace;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The origin of a call: the other end of its connection. Proxies are not believed if they name
+ * another client.
+ *
+ * @param client the peer's address, or null if the connection has none
+ * @param called the address by which the client called this node or a proxy before it; null if the
+ *     client does not send it
+ * @param forwarded whether a proxy says that it forwards the call
+ */
+public record CallOrigin(
+    @Nullable InetAddress client, @Nullable String called, boolean forwarded, RequestTrace trace)
+    implements Origin {
+  private static final Metadata.Key<String> FORWARDED_FOR =
+      Metadata.Key.of("x-forwarded-for", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> FORWARDED =
+      Metadata.Key.of("forwarded", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** Returns the origin of a call. */
+  public static CallOrigin of(ServerCall<?, ?> call, Metadata headers, RequestTrace trace) {
+    InetAddress client =
+        call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+                instanceof InetSocketAddress address
+            ? address.getAddress()
+            : null;
+    return new CallOrigin(
+        client,
+        call.getAuthority(),
+        headers.containsKey(FORWARDED_FOR) || headers.containsKey(FORWARDED),
+        trace);
+  }
+
+  @Override
+  public String address() {
+    return client == null ? "" : client.getHostAddress();
+  }
+
+  @Override
+  public String network() {
+    return client == null ? "" : ClientNetwork.of(client);
+  }
+
+  @Override
+  public boolean isLocal() {
+    return client != null && client.isLoopbackAddress() && !forwarded;
+  }
+}

@@ -1,0 +1,62 @@
+package io.raftkv.adapters.grpc.server;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.util.AttributeKey;
+import io.raftkv.application.admission.ConnectionLimit;
+import java.util.Set;
+
+/**
+ * Refuses connections beyond a limit, because gRPC has no such limit. The gate comes before Netty's
+ * own handler of accepted connections.
+ */
+final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
+  /** The place of an admitted connection. */
+  static final AttributeKey<ConnectionLimit.Slot> PLACE = AttributeKey.valueOf("raftkv.place");
+
+  private final ConnectionLimit limit;
+  private final Set<Channel> open;
+
+  /** Creates a gate that keeps the set of open connections up to date. */
+  ConnectionLimiter(ConnectionLimit limit, Set<Channel> open) {
+    this.open = open;
+    this.limit = limit;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object accepted) {
+    Channel connection = (Channel) accepted;
+    ConnectionLimit.Slot place = limit.admit(() -> close(connection));
+    if (place == null) {
+      connection.unsafe().closeForcibly();
+      return;
+    }
+    var _ = connection.closeFuture().addListener(_ -> place.leave());
+    connection.attr(PLACE).set(place);
+    open.add(connection);
+    var _ = connection.closeFuture().addListener(_ -> open.remove(connection));
+    connection.pipeline().addLast(new FirstBytes(place));
+    context.fireChannelRead(accepted);
+  }
+
+  private static void close(Channel connection) {
+    var _ = connection.close();
+  }
+
+  /** Notes the first bytes from the client, then removes itself. */
+  private static final class FirstBytes extends ChannelInboundHandlerAdapter {
+    private final ConnectionLimit.Slot place;
+
+    FirstBytes(ConnectionLimit.Slot place) {
+      this.place = place;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+      place.speaks();
+      context.fireChannelRead(bytes);
+      context.pipeline().remove(this);
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.raftkv.adapters.grpc.server;
+
+import io.grpc.Status;
+import io.raftkv.application.trace.RequestTrace;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import org.apache.logging.log4j.CloseableThreadContext;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/** Answers and logs calls that fail because of an error in the server. */
+public final class InternalErrors {
+  private static final Logger LOG = LogManager.getLogger(InternalErrors.class);
+
+  private InternalErrors() {}
+
+  /** Returns the error without the {@link CompletionException} in which later stages wrap it. */
+  public static Throwable unwrap(Throwable error) {
+    return error instanceof CompletionException && error.getCause() != null
+        ? error.getCause()
+        : error;
+  }
+
+  /** Logs the exception, and returns a status that reveals nothing about it. */
+  public static Status statusOf(Throwable fault) {
+    RequestTrace trace = MetricsInterceptor.TRACE.get();
+    try (var _ = CloseableThreadContext.putAll(trace == null ? Map.of() : trace.fields())) {
+      LOG.error("a call failed", unwrap(fault));
+    }
+    return Status.INTERNAL.withDescription(
+        "the server failed; its log has more under this call's x-request-id");
+  }
+}

@@ -1,0 +1,153 @@
+package io.raftkv.adapters.grpc.server;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.raftkv.application.admission.SlowRequests;
+import io.raftkv.application.syntax.RequestIds;
+import io.raftkv.application.trace.RequestTrace;
+import java.net.InetSocketAddress;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
+import org.apache.logging.log4j.CloseableThreadContext;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/**
+ * Gives each call its id, and reports its end to the observer. Calls are logged at debug level, and
+ * slow calls as warnings.
+ */
+public final class MetricsInterceptor implements ServerInterceptor {
+  /** The ids under which logs know the call. */
+  public static final Context.Key<RequestTrace> TRACE = Context.key("trace");
+
+  public static final Metadata.Key<String> REQUEST_ID_HEADER =
+      Metadata.Key.of("x-request-id", Metadata.ASCII_STRING_MARSHALLER);
+
+  private static final Metadata.Key<String> TRACEPARENT =
+      Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Logger LOG = LogManager.getLogger(MetricsInterceptor.class);
+
+  private final GrpcObserver observer;
+  private final SlowRequests slow;
+  private final Predicate<String> lasting;
+  private final RequestIds ids = new RequestIds();
+
+  /**
+   * Creates a meter that has seen no call.
+   *
+   * @param lasting whether the calls of a method, given by its full name, may take long without
+   *     being slow. Streams always may
+   */
+  MetricsInterceptor(GrpcObserver observer, SlowRequests slow, Predicate<String> lasting) {
+    this.lasting = lasting;
+    this.observer = observer;
+    this.slow = slow;
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    RequestTrace trace =
+        // Several traceparent headers contradict each other, so none of them counts.
+        ids.choose(headers.get(REQUEST_ID_HEADER), CallAdmission.single(headers, TRACEPARENT));
+    Ending ending = new Ending(call, trace);
+    ServerCall<Q, R> metered =
+        new SimpleForwardingServerCall<>(call) {
+          private boolean headersSent;
+
+          @Override
+          public void sendHeaders(Metadata responseHeaders) {
+            headersSent = true;
+            responseHeaders.put(REQUEST_ID_HEADER, trace.requestId());
+            super.sendHeaders(responseHeaders);
+          }
+
+          @Override
+          public void close(Status status, Metadata trailers) {
+            if (!headersSent) { // in this case the trailers are the only headers
+              trailers.put(REQUEST_ID_HEADER, trace.requestId());
+            }
+            ending.report(status.getCode());
+            super.close(status, trailers);
+          }
+        };
+    ServerCall.Listener<Q> listener =
+        Contexts.interceptCall(Context.current().withValue(TRACE, trace), metered, headers, next);
+    return new SimpleForwardingServerCallListener<>(listener) {
+      @Override
+      public void onCancel() {
+        ending.report(Status.Code.CANCELLED);
+        super.onCancel();
+      }
+    };
+  }
+
+  /** The end of a call, which is reported once. */
+  private final class Ending {
+    private final ServerCall<?, ?> call;
+    private final RequestTrace trace;
+    private final long began = System.nanoTime();
+    private final AtomicBoolean ended = new AtomicBoolean();
+
+    Ending(ServerCall<?, ?> call, RequestTrace trace) {
+      this.call = call;
+      this.trace = trace;
+    }
+
+    void report(Status.Code code) {
+      if (!ended.compareAndSet(false, true)) {
+        return;
+      }
+      long nanos = System.nanoTime() - began;
+      String method = "/" + call.getMethodDescriptor().getFullMethodName();
+      observer.call(method, code.name(), nanos);
+      long leftOut = isLasting() ? SlowRequests.SILENT : slow.leftOut(nanos);
+      if (leftOut != SlowRequests.SILENT || LOG.isDebugEnabled()) {
+        log(method, code, nanos, leftOut);
+      }
+    }
+
+    /** Returns whether the call may take long: a stream, a snapshot or a new member. */
+    private boolean isLasting() {
+      MethodDescriptor<?, ?> method = call.getMethodDescriptor();
+      return method.getType() != MethodDescriptor.MethodType.UNARY
+          || lasting.test(method.getFullMethodName());
+    }
+
+    private String peer() {
+      return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)
+              instanceof InetSocketAddress address
+          ? address.getHostString() + ":" + address.getPort()
+          : "an unknown address";
+    }
+
+    private void log(String method, Status.Code code, long nanos, long leftOut) {
+      try (var _ = CloseableThreadContext.putAll(trace.fields())) {
+        String text =
+            String.format(
+                Locale.ROOT,
+                "call %s from %s: %s %s in %.3f ms",
+                trace.requestId(),
+                peer(),
+                method,
+                code,
+                nanos / 1e6);
+        if (leftOut == SlowRequests.SILENT) {
+          LOG.debug(text);
+        } else {
+          LOG.warn(SlowRequests.line(text, leftOut));
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,193 @@
+package io.raftkv.adapters.grpc.server;
+
+import io.grpc.Context;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.raftkv.application.budget.ByteBudget;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.application.problem.Problems;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts request messages in the node's budget while their bytes arrive, and refuses the calls that
+ * do not fit. They cannot wait instead, since gRPC buffers a whole window for each stream. Only a
+ * tracer sees the parts of a message, so a server needs this object as its tracer factory and as an
+ * interceptor. Thread-safe.
+ */
+public final class RequestMemory extends ServerStreamTracer.Factory implements ServerInterceptor {
+  /** The time in which a counted message must arrive, so that no stalled client keeps memory. */
+  public static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
+
+  private static final Context.Key<Request> REQUEST = Context.key("request");
+
+  private final ByteBudget budget;
+  private final Duration readTimeout;
+  private final Predicate<String> isLasting;
+  private final Function<Problem, StatusRuntimeException> errors;
+
+  /**
+   * Creates the counter of one server.
+   *
+   * @param isLasting selects the methods that may wait for long, by their full names
+   * @param errors translates the problem of a refused call
+   */
+  RequestMemory(
+      ByteBudget budget,
+      Duration readTimeout,
+      Predicate<String> isLasting,
+      Function<Problem, StatusRuntimeException> errors) {
+    this.budget = budget;
+    this.readTimeout = readTimeout;
+    this.isLasting = isLasting;
+    this.errors = errors;
+  }
+
+  @Override
+  public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+    return new Request();
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    Request request = REQUEST.get();
+    if (request == null) { // the call has come as JSON, which its connection counts
+      return next.startCall(call, headers);
+    }
+    EndableCall<Q, R> endable = new EndableCall<>(call);
+    request.call = endable;
+    return new SimpleForwardingServerCallListener<>(next.startCall(endable, headers)) {
+      @Override
+      public void onMessage(Q message) {
+        boolean isOneOfMany = !call.getMethodDescriptor().getType().clientSendsOneMessage();
+        if (isOneOfMany) {
+          request.stopTimer();
+        }
+        if (!request.isRefused) {
+          super.onMessage(message);
+        }
+        if (isOneOfMany) {
+          request.share.release();
+        }
+      }
+
+      @Override
+      public void onHalfClose() {
+        request.stopTimer(); // the only message of a call waits for this
+        if (!request.isRefused) {
+          super.onHalfClose();
+        }
+        // Otherwise one client could keep the whole budget for as long as it likes.
+        MethodDescriptor<Q, R> method = call.getMethodDescriptor();
+        if (!method.getType().serverSendsOneMessage()
+            || isLasting.test(method.getFullMethodName())) {
+          request.share.release();
+        }
+      }
+
+      @Override
+      public void onComplete() {
+        if (request.isRefused) {
+          super.onCancel(); // the handler has not ended the call, and may have open watches
+        } else {
+          super.onComplete();
+        }
+      }
+    };
+  }
+
+  /** The current message of a call. That of a short call counts until the call has ended. */
+  private final class Request extends ServerStreamTracer {
+    private final ByteBudget.Share share = budget.newShare();
+    private volatile @Nullable ServerCall<?, ?> call;
+    private volatile boolean isRefused;
+    // Guarded by this.
+    private @Nullable CompletableFuture<Boolean> arrival;
+    private long wireBytes;
+    private long plainBytes;
+    private boolean isClosed;
+
+    @Override
+    public Context filterContext(Context context) {
+      return context.withValue(REQUEST, this);
+    }
+
+    @Override
+    public synchronized void inboundMessage(int number) {
+      wireBytes = 0;
+      plainBytes = 0;
+    }
+
+    @Override
+    public synchronized void inboundWireSize(long bytes) {
+      wireBytes += bytes;
+      count();
+    }
+
+    private synchronized void arrived(boolean isInTime) {
+      if (!isInTime && arrival != null) { // otherwise the handler may have the message by now
+        refuse(Problems.requestTooSlow(readTimeout));
+      }
+    }
+
+    @Override
+    public synchronized void inboundUncompressedSize(long bytes) {
+      plainBytes += bytes;
+      count();
+    }
+
+    private void count() {
+      if (isRefused || isClosed) {
+        return;
+      }
+      long bytes = Math.max(wireBytes, plainBytes);
+      if (!share.resize(bytes)) {
+        refuse(Problems.noMemoryForRequest());
+      } else if (arrival == null && bytes > ByteBudget.SMALL_BYTES) {
+        arrival = new CompletableFuture<>();
+        var _ =
+            arrival
+                .completeOnTimeout(false, readTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenAccept(this::arrived);
+      }
+    }
+
+    private synchronized void refuse(Problem why) {
+      ServerCall<?, ?> refused = call;
+      if (refused != null && !isClosed) {
+        isRefused = true;
+        share.release();
+        StatusRuntimeException error = errors.apply(why);
+        refused.close(
+            error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+      }
+    }
+
+    private synchronized void stopTimer() {
+      if (arrival != null) {
+        arrival.complete(true);
+        arrival = null;
+      }
+    }
+
+    @Override
+    public synchronized void streamClosed(Status status) {
+      isClosed = true;
+      stopTimer();
+      share.release();
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.raftkv.adapters.grpc.server;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.raftkv.application.admission.ConnectionLimit;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The listening socket of a gRPC server, with its threads and its limit of connections. Threads and
+ * transport are the same as gRPC's defaults. They are set here because gRPC gives access to the
+ * socket only if both are set.
+ */
+final class ServerSockets {
+  private static final boolean EPOLL = Epoll.isAvailable();
+  private static final int BY_CORES = 0;
+  private static final long QUIET_MILLIS = 0;
+  private static final long CLOSE_MILLIS = 1_000;
+
+  private final ConnectionLimit limit;
+  private final Set<Channel> open = ConcurrentHashMap.newKeySet();
+  private final EventLoopGroup accepting;
+  private final EventLoopGroup serving;
+
+  /**
+   * Creates a socket that does not listen yet.
+   *
+   * @param name the beginning of the names of its threads
+   */
+  ServerSockets(String name, int maxConnections) {
+    limit = new ConnectionLimit(maxConnections, 0, System::nanoTime);
+    accepting = threads(name + "-accept", 1);
+    serving = threads(name, BY_CORES);
+  }
+
+  private static EventLoopGroup threads(String name, int count) {
+    IoHandlerFactory io = EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    return new MultiThreadIoEventLoopGroup(
+        count, Thread.ofPlatform().name(name + "-", 0).daemon().factory(), io);
+  }
+
+  /** Makes the server use this socket and these threads. */
+  void addTo(NettyServerBuilder builder) {
+    builder
+        .channelFactory(this::listening)
+        .bossEventLoopGroup(accepting)
+        .workerEventLoopGroup(serving);
+  }
+
+  private ServerChannel listening() {
+    ServerChannel channel = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    channel.pipeline().addLast(new ConnectionLimiter(limit, open));
+    return channel;
+  }
+
+  /** Closes the connection of a call at once, and drops what was not sent. */
+  void disconnect(Attributes call) {
+    for (Channel connection : open) {
+      if (Objects.equals(connection.remoteAddress(), call.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
+          && Objects.equals(connection.localAddress(), call.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR))) {
+        disconnect(connection);
+      }
+    }
+  }
+
+  private static void disconnect(Channel connection) {
+    // The handlers would wait for the responses under way, so the request goes past them.
+    ChannelHandlerContext first = connection.pipeline().firstContext();
+    if (first != null) {
+      var _ = first.close();
+    }
+  }
+
+  /** Closes all connections at once, and drops what was not sent. */
+  void disconnectAll() {
+    open.forEach(ServerSockets::disconnect);
+  }
+
+  /** Returns the limit of connections, which also counts the open ones. */
+  ConnectionLimit limit() {
+    return limit;
+  }
+
+  /** Ends the threads, after their connections were closed. Does not block. */
+  void close() {
+    var _ = accepting.shutdownGracefully(QUIET_MILLIS, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+    var _ = serving.shutdownGracefully(QUIET_MILLIS, CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,307 @@
+package io.raftkv.adapters.grpc.v1;
+
+import io.grpc.stub.StreamObserver;
+import io.raftkv.adapters.grpc.call.AuthInterceptor;
+import io.raftkv.adapters.grpc.call.CallException;
+import io.raftkv.adapters.grpc.call.Fields;
+import io.raftkv.adapters.grpc.call.UnaryResponder;
+import io.raftkv.adapters.grpc.call.WatchStream;
+import io.raftkv.adapters.grpc.server.GrpcOptions;
+import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.RangeDeletion;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.Transaction;
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.budget.ResponseSizes;
+import io.raftkv.application.problem.Problems;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.protocol.v1.CompactRequest;
+import io.raftkv.protocol.v1.CompactResponse;
+import io.raftkv.protocol.v1.DeleteRangeRequest;
+import io.raftkv.protocol.v1.DeleteRangeResponse;
+import io.raftkv.protocol.v1.DeleteRequest;
+import io.raftkv.protocol.v1.DeleteResponse;
+import io.raftkv.protocol.v1.GetRequest;
+import io.raftkv.protocol.v1.GetResponse;
+import io.raftkv.protocol.v1.GetRoutesRequest;
+import io.raftkv.protocol.v1.GetRoutesResponse;
+import io.raftkv.protocol.v1.KVGrpc;
+import io.raftkv.protocol.v1.OrderedTxnRequest;
+import io.raftkv.protocol.v1.OrderedTxnResponse;
+import io.raftkv.protocol.v1.PutRequest;
+import io.raftkv.protocol.v1.PutResponse;
+import io.raftkv.protocol.v1.RangeRequest;
+import io.raftkv.protocol.v1.RangeResponse;
+import io.raftkv.protocol.v1.SetTtlRequest;
+import io.raftkv.protocol.v1.SetTtlResponse;
+import io.raftkv.protocol.v1.TxnRequest;
+import io.raftkv.protocol.v1.TxnResponse;
+import io.raftkv.protocol.v1.WatchRequest;
+import io.raftkv.protocol.v1.WatchResponse;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** The service {@code KV} of {@code raftkv.v1}. Thread-safe. */
+public final class KvService extends KVGrpc.KVImplBase {
+  /** The most bytes of keys and values in a page. A page has at least one key, however long. */
+  private static final long PAGE_BYTES_MAX = 3L << 20;
+
+  private final Executor scans;
+  private final int maxKeyBytes;
+  private final int maxValueBytes;
+  private final KvMessages messages;
+  private final TxnMessages txnMessages;
+  private final OrderedTxnMessages orderedMessages;
+  private final WatchMessages watchMessages;
+  private final RoutingTable routes;
+
+  public KvService(UseCases useCases, Executor scans, GrpcOptions options, RoutingTable routes) {
+    this.routes = routes;
+    this.scans = scans;
+    this.maxKeyBytes = options.maxKeyBytes();
+    this.maxValueBytes = options.maxRequestBytes();
+    this.messages = new KvMessages(maxKeyBytes, useCases.deadlines());
+    this.txnMessages = new TxnMessages(messages, useCases.deadlines());
+    this.orderedMessages = new OrderedTxnMessages(messages);
+    this.watchMessages = new WatchMessages(messages);
+  }
+
+  private static KeyValueStore store() {
+    return AuthInterceptor.ADMISSION.get().store();
+  }
+
+  @Override
+  public void get(GetRequest request, StreamObserver<GetResponse> client) {
+    UnaryResponder.handle(
+        client,
+        answer -> {
+          KeyValueStore store = store();
+          Key key = messages.key(request.getKey());
+          ReadConsistency consistency = KvMessages.consistency(request.getConsistency());
+          long revision = KvMessages.revision(request.getRevision());
+          answer.read(
+              () ->
+                  revision == 0
+                      ? store.get(key, consistency)
+                      : store.getAt(key, revision, consistency),
+              reply -> getResponse(key, reply));
+        });
+  }
+
+  private GetResponse getResponse(Key key, ReadReply reply) {
+    return switch (reply) {
+      case ReadReply.Found(var versioned, long revision) ->
+          GetResponse.newBuilder()
+              .setRevision(revision)
+              .setKv(messages.message(key, versioned))
+              .build();
+      case ReadReply.NotFound(long revision) ->
+          GetResponse.newBuilder().setRevision(revision).build();
+      case ReadFailure failure -> throw new CallException(Problems.of(failure));
+    };
+  }
+
+  @Override
+  public void range(RangeRequest request, StreamObserver<RangeResponse> client) {
+    UnaryResponder.handle(
+        client,
+        answer -> {
+          KeyValueStore store = store();
+          PageQuery query =
+              new PageQuery(
+                  List.of(messages.range(request.getRange())),
+                  KvMessages.revision(request.getRevision()),
+                  request.getReverse(),
+                  KvMessages.limit(request.getLimit()),
+                  request.getKeysOnly() ? Long.MAX_VALUE : PAGE_BYTES_MAX,
+                  KvMessages.consistency(request.getConsistency()),
+                  request.getCount());
+          answer.respond(store, scans, query, page -> rangeResponse(page, request));
+        });
+  }
+
+  private RangeResponse rangeResponse(PageReply.Page page, RangeRequest request) {
+    boolean keysOnly = request.getKeysOnly();
+    RangeResponse.Builder response = RangeResponse.newBuilder().setRevision(page.storeRevision());
+    if (request.getCount()) {
+      response.setTotal(page.total());
+    }
+    long bytes = 0;
+    for (KeyEntry entry : page.entries()) {
+      bytes += entry.key().size() + (keysOnly ? 0 : entry.versioned().value().size());
+      if (response.getKvsCount() > 0 && bytes > PAGE_BYTES_MAX) {
+        break;
+      }
+      response.addKvs(
+          keysOnly
+              ? messages.withoutValue(entry.key(), entry.versioned()).build()
+              : messages.message(entry));
+    }
+    return response
+        .setMore(page.hasMore() || response.getKvsCount() < page.entries().size())
+        .build();
+  }
+
+  @Override
+  public void put(PutRequest request, StreamObserver<PutResponse> client) {
+    UnaryResponder.handle(
+        client,
+        answer -> {
+          KeyValueStore store = store();
+          answer.respond(
+              store.put(
+                  new Command.Put(
+                      Fields.key(request.getKey(), maxKeyBytes),
+                      Fields.value(request.getValue(), maxValueBytes),
+                      store.deadlines().after(KvMessages.timeToLive(request.getTtlMillis())),
+                      KvMessages.precondition(request.getPrecondition()),
+                      KvMessages.lease(request.getLease())),
+                  KvMessages.id(request.getRequestId())),
+              reply -> {
+                Outcome.Written written = Fields.applied(reply, Outcome.Written.class);
+                return PutResponse.newBuilder()
+                    .setRevision(written.revision())
+                    .setVersion(written.version())
+                    .build();
+              });
+        });
+  }
+
+  @Override
+  public void delete(DeleteRequest request, StreamObserver<DeleteResponse> client) {
+    UnaryResponder.handle(
+        client,
+        answer ->
+            answer.respond(
+                store()
+                    .delete(
+                        Fields.key(request.getKey(), maxKeyBytes),
+                        KvMessages.precondition(request.getPrecondition()),
+                        KvMessages.id(request.getRequestId())),
+                reply -> {
+                  Outcome.Deleted deleted = Fields.applied(reply, Outcome.Deleted.class);
+                  return DeleteResponse.newBuilder()
+                      .setRevision(deleted.revision())
+                      .setExisted(deleted.existed())
+                      .build();
+                }));
+  }
+
+  @Override
+  public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> client) {
+    UnaryResponder.handle(
+        client,
+        answer -> {
+          KeyValueStore store = store();
+          RangeDeletion deletion = RangeDeletionMessages.deletion(request, messages);
+          RequestId id = KvMessages.id(request.getRequestId());
+          answer.respondGranted(
+              answer
+                  .reservation()
+                  .write(
+                      request.getPrevious() ? Long.MAX_VALUE : 0,
+                      () -> store.deleteRange(deletion, id),
+                      ResponseSizes::of),
+              reply -> RangeDeletionMessages.response(reply, messages));
+        });
+  }
+
+  @Override
+  public void setTtl(SetTtlRequest request, StreamObserver<SetTtlResponse> client) {
+    UnaryResponder.handle(
+        client,
+        answer ->
+            answer.respond(
+                store()
+                    .setTimeToLive(
+                        Fields.key(request.getKey(), maxKeyBytes),
+                        KvMessages.timeToLive(request.getTtlMillis()),
+                        KvMessages.id(request.getRequestId())),
+                reply ->
+                    SetTtlResponse.newBuilder()
+                        .setRevision(Fields.applied(reply, Outcome.DeadlineSet.class).revision())
+                        .build()));
+  }
+
+  @Override
+  public void txn(TxnRequest request, StreamObserver<TxnResponse> client) {
+    UnaryResponder.handle(
+        client,
+        answer -> {
+          KeyValueStore store = store();
+          Fields.checkValues(TxnMessages.valueBytes(request), maxValueBytes);
+          Transaction transaction = txnMessages.transaction(request);
+          RequestId id = KvMessages.id(request.getRequestId());
+          answer.respondGranted(
+              answer
+                  .reservation()
+                  .write(
+                      transaction.readKeysAtMost(),
+                      () -> store.txn(transaction, id),
+                      reply -> ResponseSizes.of(transaction, reply)),
+              reply -> txnMessages.response(transaction, reply));
+        });
+  }
+
+  @Override
+  public void orderedTxn(OrderedTxnRequest request, StreamObserver<OrderedTxnResponse> client) {
+    UnaryResponder.handle(
+        client,
+        answer -> {
+          KeyValueStore store = store();
+          Fields.checkValues(OrderedTxnMessages.valueBytes(request.getTxn()), maxValueBytes);
+          OrderedTransaction transaction = orderedMessages.transaction(request.getTxn());
+          RequestId id = KvMessages.id(request.getRequestId());
+          answer.respondGranted(
+              answer
+                  .reservation()
+                  .run(transaction, () -> store.txn(transaction, id), ResponseSizes::of),
+              reply -> orderedMessages.response(transaction, reply));
+        });
+  }
+
+  @Override
+  public void compact(CompactRequest request, StreamObserver<CompactResponse> client) {
+    UnaryResponder.handle(
+        client,
+        answer ->
+            answer.respond(
+                store().compact(KvMessages.revision(request.getRevision())),
+                reply -> {
+                  var _ = Fields.applied(reply, Outcome.Compacted.class);
+                  return CompactResponse.getDefaultInstance();
+                }));
+  }
+
+  @Override
+  public void watch(WatchRequest request, StreamObserver<WatchResponse> client) {
+    UnaryResponder.openStream(
+        client,
+        () -> {
+          WatchQuery query = watchMessages.query(request);
+          WatchStream.open(
+              AuthInterceptor.ADMISSION.get().watches(),
+              query,
+              client,
+              new WatchResponses(watchMessages, request, query));
+        });
+  }
+
+  @Override
+  public void getRoutes(GetRoutesRequest request, StreamObserver<GetRoutesResponse> client) {
+    UnaryResponder.handle(
+        client,
+        answer ->
+            answer.send(routes.answer(AuthInterceptor.ADMISSION.get(), request.getKnownVersion())));
+  }
+}

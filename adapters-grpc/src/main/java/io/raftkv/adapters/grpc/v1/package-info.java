@@ -1,0 +1,3 @@
+/** The services of raftkv.v1. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.adapters.grpc.v1;

@@ -1,0 +1,153 @@
+package io.raftkv.adapters.http.routes.admin;
+
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.routes.auth.AuthResponses;
+import io.raftkv.adapters.http.routes.common.RequestParser;
+import io.raftkv.adapters.http.routes.common.StreamedBody;
+import io.raftkv.adapters.http.routes.kv.KeyDetailRoutes;
+import io.raftkv.adapters.http.routes.kv.KeyRoutes;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.BackupReply;
+import io.raftkv.application.api.admin.Snapshot;
+import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.application.problem.Problems;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.undertow.util.Headers;
+import io.undertow.util.HttpString;
+import java.io.InputStream;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Routes below {@code /admin}, for copies of the whole state and for its history. */
+public final class AdminRoutes {
+  /** The most downloads of backups at once. Each holds a file open while its client reads. */
+  static final int BACKUPS_MAX = 4;
+
+  private static final HttpString INDEX = new HttpString("X-Raft-Index");
+  private static final HttpString QUORUM = new HttpString("X-Raft-Quorum");
+
+  private static final Set<String> COMPACT_FIELDS = Set.of("revision");
+  private static final Set<String> LEAP_FIELDS = Set.of("above");
+
+  private final Snapshots snapshots;
+  private final AtomicInteger backups = new AtomicInteger();
+
+  public AdminRoutes(Snapshots snapshots) {
+    this.snapshots = snapshots;
+  }
+
+  public void snapshot(HttpCall call) {
+    call.await(
+        snapshots.take(),
+        reply -> {
+          switch (reply) {
+            case SnapshotReply.Taken(Snapshot taken) ->
+                call.json(
+                    200,
+                    json -> {
+                      json.writeStringField("snapshot", taken.name());
+                      json.writeStringField("message", "snapshot created successfully");
+                    });
+            case SnapshotReply.Refused(var why) -> call.refuse(why);
+            case SnapshotReply.Failed(String reason) -> call.fail(failed(reason));
+          }
+        });
+  }
+
+  /** Drops the history before a revision, on all nodes. */
+  public static void compact(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    KeyDetailRoutes.parseBody(
+        call,
+        body -> {
+          RequestParser.refuseUnknown(body, COMPACT_FIELDS);
+          long revision = RequestParser.number(body, "revision");
+          if (revision == 0) {
+            throw RequestException.badRequest("invalid_revision", "revision is a positive number");
+          }
+          call.await(call.store().compact(revision), reply -> compacted(call, reply));
+        });
+  }
+
+  private static void compacted(HttpCall call, WriteReply reply) {
+    if (reply instanceof WriteReply.Applied(Outcome.Compacted(long revision))) {
+      call.json(200, json -> json.writeNumberField("oldest_revision", revision));
+    } else {
+      call.fail(RequestException.of(Problems.of(reply)));
+    }
+  }
+
+  /** Makes revisions go on far above those of a store from which clients move here. */
+  public static void leapAhead(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    KeyDetailRoutes.parseBody(
+        call,
+        body -> {
+          RequestParser.refuseUnknown(body, LEAP_FIELDS);
+          long above = RequestParser.number(body, "above");
+          if (above > Command.BumpRevision.ABOVE_MAX) {
+            throw RequestException.badRequest(
+                "invalid_revision",
+                "above is a revision, at most " + Command.BumpRevision.ABOVE_MAX);
+          }
+          call.await(call.store().leapAhead(above), reply -> leapt(call, reply));
+        });
+  }
+
+  private static void leapt(HttpCall call, WriteReply reply) {
+    if (reply instanceof WriteReply.Applied(Outcome.Compacted(long revision))) {
+      call.json(200, json -> json.writeNumberField("revision", revision));
+    } else {
+      call.fail(RequestException.of(Problems.of(reply)));
+    }
+  }
+
+  public void backup(HttpCall call) {
+    call.body(unwanted -> open(call));
+  }
+
+  private void open(HttpCall call) {
+    if (backups.incrementAndGet() > BACKUPS_MAX) {
+      backups.decrementAndGet();
+      throw RequestException.unavailable(
+          "overloaded", BACKUPS_MAX + " backups are under way; retry when one of them has ended");
+    }
+    call.whenEnded(backups::decrementAndGet);
+    call.await(
+        snapshots.backup(call.worker()),
+        reply -> {
+          switch (reply) {
+            case BackupReply.Opened(Snapshot snapshot, InputStream contents, Refusal doubt) -> {
+              describe(call, snapshot, doubt == null);
+              StreamedBody.send(call, 200, "application/octet-stream", snapshot.bytes(), contents);
+            }
+            case BackupReply.Refused(var why) -> call.refuse(why);
+            case BackupReply.Failed(String reason) -> call.fail(failed(reason));
+          }
+        });
+  }
+
+  /** Adds the headers of a backup. It has no ETag: snapshots of one revision may differ. */
+  private static void describe(HttpCall call, Snapshot snapshot, boolean hasQuorum) {
+    call.header(KeyRoutes.REVISION, Long.toString(snapshot.revision()));
+    call.header(INDEX, Long.toString(snapshot.index()));
+    call.header(QUORUM, Boolean.toString(hasQuorum));
+    call.header(
+        Headers.CONTENT_DISPOSITION,
+        "attachment; filename=\"raftkv-"
+            + snapshot.revision()
+            + (hasQuorum ? "" : "-noquorum")
+            + ".rkv\"");
+  }
+
+  private static RequestException failed(String reason) {
+    Problem problem = Problems.snapshotFailed(reason);
+    // Not 503, after which many clients send the same request again at once.
+    return new RequestException(500, problem.code(), problem.message());
+  }
+}

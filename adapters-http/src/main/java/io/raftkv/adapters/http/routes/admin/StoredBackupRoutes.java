@@ -1,0 +1,59 @@
+package io.raftkv.adapters.http.routes.admin;
+
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.application.api.admin.Backups;
+import java.time.Instant;
+
+/** Routes of {@code /admin/backups}, for the backups in the place of {@code backup.to}. */
+public final class StoredBackupRoutes {
+  private final Backups backups;
+
+  public StoredBackupRoutes(Backups backups) {
+    this.backups = backups;
+  }
+
+  public void get(HttpCall call) {
+    answer(call, 200, backups.state());
+  }
+
+  public void take(HttpCall call) {
+    call.body(unwanted -> call.await(backups.takeNow(), state -> taken(call, state)));
+  }
+
+  private static void taken(HttpCall call, Backups.State state) {
+    if (state.place().isEmpty()) {
+      call.fail(
+          new RequestException(
+              409,
+              "no_backup_place",
+              "this node has no place for backups; set backup.to, or download a backup by GET"
+                  + " /admin/backup"));
+    } else if (state.failure() != null) {
+      call.fail(
+          new RequestException(
+              500,
+              "backup_failed",
+              "the backup to " + state.place() + " failed: " + state.failure()));
+    } else {
+      answer(call, 201, state);
+    }
+  }
+
+  private static void answer(HttpCall call, int status, Backups.State state) {
+    call.json(
+        status,
+        json -> {
+          json.writeStringField("place", state.place());
+          Backups.Stored newest = state.newest();
+          if (newest != null) {
+            json.writeStringField("newest", newest.name());
+            json.writeStringField(
+                "taken_at", Instant.ofEpochMilli(newest.takenAtMillis()).toString());
+          }
+          if (state.failure() != null) {
+            json.writeStringField("failure", state.failure());
+          }
+        });
+  }
+}

@@ -1,0 +1,200 @@
+package io.raftkv.adapters.http.routes.auth;
+
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.call.LongResponses;
+import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.routes.common.RequestParser;
+import io.raftkv.adapters.http.routes.kv.KeyDetailRoutes;
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.auth.AccountReply;
+import io.raftkv.application.api.auth.Accounts;
+import io.raftkv.application.api.auth.Accounts.NewUser;
+import io.raftkv.application.api.auth.Roles;
+import io.raftkv.domain.access.AccessRefusal;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.User;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/** Routes of {@code /auth/users}, by which admins manage users. */
+final class UserRoutes {
+  private static final String PASSWORD = "password";
+  private static final String NEW_PASSWORD = "new_password";
+  private static final Set<String> USER_FIELDS =
+      Set.of("username", PASSWORD, "role", "scopes", "root");
+  private static final Set<String> ROLE_FIELDS = Set.of("role");
+  private static final Set<String> SCOPE_FIELDS = Set.of("scopes", "root");
+  private static final Set<String> PASSWORD_FIELDS = Set.of(NEW_PASSWORD);
+
+  /** The approximate size of a user as JSON, without the scopes. */
+  private static final int USER_BYTES = 512;
+
+  private final Accounts accounts;
+  private final Roles roles;
+
+  UserRoutes(Accounts accounts, Roles roles) {
+    this.accounts = accounts;
+    this.roles = roles;
+  }
+
+  void list(HttpCall call) {
+    AuthResponses.await(call, accounts.users(call.knownCaller()), users -> list(call, users));
+  }
+
+  private static void list(HttpCall call, List<User> users) {
+    long bytes = USER_BYTES;
+    for (User user : users) {
+      bytes += USER_BYTES + 6L * user.scope().bytes() + 70L * user.roles().size();
+    }
+    long sum = bytes;
+    call.onWorker(
+        () ->
+            LongResponses.jsonArray(
+                call,
+                sum,
+                json -> {
+                  for (User user : users) {
+                    json.writeStartObject();
+                    AccountJson.user(json, user);
+                    json.writeEndObject();
+                  }
+                }));
+  }
+
+  void get(HttpCall call) {
+    AuthResponses.await(
+        call, accounts.user(call.knownCaller(), id(call)), user -> answer(call, 200, user));
+  }
+
+  private static UUID id(HttpCall call) {
+    return AuthResponses.id(call, AccessRefusal.NO_SUCH_USER);
+  }
+
+  private static void answer(HttpCall call, int status, User user) {
+    call.json(status, json -> AccountJson.user(json, user));
+  }
+
+  void add(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    KeyDetailRoutes.parseBody(
+        call,
+        body -> {
+          RequestParser.refuseUnknown(body, USER_FIELDS);
+          boolean alone = AccountJson.isWithoutKeys(body);
+          NewUser user =
+              new NewUser(
+                  AccountJson.required(body, "username"),
+                  AccountJson.required(body, PASSWORD),
+                  alone ? Role.READ : AccountJson.role(body),
+                  alone
+                      ? AccountJson.noScope(body, call.options().maxKeyBytes())
+                      : AccountJson.userScope(body, call.options().maxKeyBytes()));
+          AuthResponses.await(
+              call, accounts.addUser(call.knownCaller(), user), added -> answer(call, 201, added));
+        });
+  }
+
+  void delete(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    AuthResponses.await(
+        call, accounts.deleteUser(call.knownCaller(), id(call)), user -> call.empty(204));
+  }
+
+  void setRole(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    UUID id = id(call);
+    KeyDetailRoutes.parseBody(
+        call,
+        body -> {
+          RequestParser.refuseUnknown(body, ROLE_FIELDS);
+          AuthResponses.await(
+              call,
+              AccountJson.isWithoutKeys(body)
+                  ? accounts.removeRole(call.knownCaller(), id)
+                  : accounts.setRole(call.knownCaller(), id, AccountJson.role(body)),
+              user -> answer(call, 200, user));
+        });
+  }
+
+  void setScopes(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    UUID id = id(call);
+    KeyDetailRoutes.parseBody(
+        call,
+        body -> {
+          RequestParser.refuseUnknown(body, SCOPE_FIELDS);
+          if (!body.has("scopes") && !body.has("root")) {
+            throw RequestException.badRequest(
+                "invalid_scope", "scopes is missing; an empty array stands for all keys");
+          }
+          AuthResponses.await(
+              call,
+              accounts.setScope(
+                  call.knownCaller(),
+                  id,
+                  AccountJson.userScope(body, call.options().maxKeyBytes())),
+              user -> answer(call, 200, user));
+        });
+  }
+
+  void setPassword(HttpCall call) {
+    AuthResponses.refuseConditions(call);
+    UUID id = id(call);
+    KeyDetailRoutes.parseBody(
+        call,
+        body -> {
+          RequestParser.refuseUnknown(body, PASSWORD_FIELDS);
+          AuthResponses.await(
+              call,
+              accounts.setPassword(
+                  call.knownCaller(), id, AccountJson.required(body, NEW_PASSWORD)),
+              user -> answerMessage(call, "Password changed successfully"));
+        });
+  }
+
+  void disable(HttpCall call) {
+    switched(call, accounts.setDisabled(call.knownCaller(), id(call), true), "User disabled");
+  }
+
+  void enable(HttpCall call) {
+    switched(call, accounts.setDisabled(call.knownCaller(), id(call), false), "User enabled");
+  }
+
+  void grantRole(HttpCall call) {
+    changeRole(call, roles::grantRole);
+  }
+
+  void revokeRole(HttpCall call) {
+    changeRole(call, roles::revokeRole);
+  }
+
+  /** Gives a user a named role, or takes one. */
+  private interface RoleChange {
+    CompletableFuture<AccountReply<User>> apply(Caller caller, UUID user, String role);
+  }
+
+  private static void changeRole(HttpCall call, RoleChange change) {
+    AuthResponses.refuseConditions(call);
+    UUID id = id(call);
+    KeyDetailRoutes.parseBody(
+        call,
+        body -> {
+          RequestParser.refuseUnknown(body, ROLE_FIELDS);
+          AuthResponses.await(
+              call,
+              change.apply(call.knownCaller(), id, AccountJson.required(body, "role")),
+              user -> answer(call, 200, user));
+        });
+  }
+
+  private static void switched(
+      HttpCall call, CompletableFuture<AccountReply<User>> reply, String message) {
+    AuthResponses.await(call, reply, user -> answerMessage(call, message));
+  }
+
+  private static void answerMessage(HttpCall call, String message) {
+    call.json(200, json -> json.writeStringField("message", message));
+  }
+}

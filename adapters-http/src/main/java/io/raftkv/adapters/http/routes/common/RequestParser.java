@@ -1,0 +1,212 @@
+package io.raftkv.adapters.http.routes.common;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.message.PercentDecoding;
+import io.raftkv.adapters.http.message.Query;
+import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.syntax.GoDuration;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.undertow.util.HeaderValues;
+import io.undertow.util.Headers;
+import io.undertow.util.HttpString;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Parses the parts of a request. All methods throw {@link RequestException} 400. */
+public final class RequestParser {
+  private static final HttpString IDEMPOTENCY_KEY = new HttpString("Idempotency-Key");
+
+  private RequestParser() {}
+
+  /** Returns the key in the path. */
+  public static Key key(HttpCall call) {
+    return key(call.rawKey(), call.options().maxKeyBytes());
+  }
+
+  public static Key key(byte[] bytes, int maxBytes) {
+    if (bytes.length == 0) {
+      throw RequestException.badRequest("invalid_key", "a key has at least one byte");
+    }
+    if (bytes.length > maxBytes || bytes.length > Key.MAX_BYTES) {
+      throw RequestException.badRequest(
+          "key_too_large", "a key has at most " + maxBytes + " bytes, not " + bytes.length);
+    }
+    return Key.wrap(bytes);
+  }
+
+  /** Returns the key that the element names. */
+  public static Key key(HttpCall call, JsonNode element) {
+    if (!hasKey(element)) {
+      throw RequestException.badRequest("invalid_request", "key is missing");
+    }
+    byte[] name = eitherBytes(element, "key", "key_base64");
+    return key(name, call.options().maxKeyBytes());
+  }
+
+  /** Returns whether the element names a key, as text or in base64. */
+  static boolean hasKey(JsonNode element) {
+    return element.has("key") || element.has("key_base64");
+  }
+
+  /** Returns the id by which a retry of the request is recognised, or null if it has none. */
+  public static @Nullable RequestId id(HttpCall call) {
+    HeaderValues given = call.requestHeaders().get(IDEMPOTENCY_KEY);
+    if (given == null) {
+      return null;
+    }
+    String text = given.size() == 1 ? given.getFirst() : "";
+    int slash = text.indexOf('/');
+    if (slash > 0 && RequestId.isClient(text.substring(0, slash))) {
+      String digits = text.substring(slash + 1);
+      if (digits.matches("[1-9][0-9]{0,18}")) {
+        try {
+          return new RequestId(text.substring(0, slash), Long.parseLong(digits));
+        } catch (NumberFormatException _) {
+          // too large; answered below, like a text that is no number
+        }
+      }
+    }
+    throw RequestException.badRequest(
+        "invalid_idempotency_key",
+        "Idempotency-Key is one client/sequence: a name of up to "
+            + RequestId.CLIENT_CHARS_MAX
+            + " letters, digits, dots, dashes, colons or underscores, and a number from 1");
+  }
+
+  public static ReadConsistency consistency(Query query) {
+    return switch (query.text("consistency")) {
+      case "", "linearizable" -> ReadConsistency.LINEARIZABLE;
+      case "stale" -> ReadConsistency.STALE;
+      default ->
+          throw RequestException.badRequest(
+              "invalid_consistency", "consistency is linearizable or stale");
+    };
+  }
+
+  /** Returns the revision at which to read, or 0 for the current one. */
+  public static long revision(Query query) {
+    String text = query.get("revision");
+    if (text == null) {
+      return 0;
+    }
+    try {
+      long revision = Long.parseLong(text);
+      if (revision > 0) {
+        return revision;
+      }
+    } catch (NumberFormatException _) {
+      // answered below, like a number that is not positive
+    }
+    throw RequestException.badRequest("invalid_revision", "revision is a positive number");
+  }
+
+  /** Parses a time to live; returns null for null. */
+  public static @Nullable Duration timeToLive(@Nullable String text) {
+    if (text == null) {
+      return null;
+    }
+    return GoDuration.parse(text)
+        .filter(Duration::isPositive)
+        .orElseThrow(RequestParser::invalidTtl);
+  }
+
+  public static RequestException invalidTtl() {
+    return RequestException.badRequest(
+        "invalid_ttl", "ttl is a positive duration such as 10s, 1.5h or 100ms");
+  }
+
+  /** Refuses unknown fields: an ignored condition would make the write unconditional. */
+  public static void refuseUnknown(JsonNode object, Set<String> known) {
+    for (var field : object.properties()) {
+      String name = field.getKey();
+      if (!known.contains(name)) {
+        throw RequestException.badRequest(
+            "invalid_request",
+            "there is an unknown field"
+                + (name.matches(RequestException.PLAIN_WORD) ? ", " + name : "")
+                + "; the known ones are "
+                + String.join(", ", new TreeSet<>(known)));
+      }
+    }
+  }
+
+  /** Refuses compressed JSON, because the server does not decompress bodies. */
+  public static void refuseEncoded(HttpCall call) {
+    String coding = call.requestHeaders().getFirst(Headers.CONTENT_ENCODING);
+    if (coding != null && !coding.equalsIgnoreCase("identity")) {
+      throw new RequestException(
+          415, "unsupported_content_encoding", "send the JSON as it is, without Content-Encoding");
+    }
+  }
+
+  /** Returns the field's text, or null if the field is missing. */
+  public static @Nullable String text(JsonNode object, String name) {
+    JsonNode node = object.get(name);
+    if (node == null || node.isNull()) {
+      return null;
+    }
+    if (!node.isTextual()) {
+      throw RequestException.badRequest("invalid_request", name + " must be a string");
+    }
+    return node.textValue();
+  }
+
+  /** Returns the value, given as text in one field or as base64 in the other. */
+  public static Value value(JsonNode object, String textName, String base64Name) {
+    return Value.wrap(eitherBytes(object, textName, base64Name));
+  }
+
+  /** Returns the bytes, given as text in one field or as base64 in the other. */
+  public static byte[] eitherBytes(JsonNode object, String textName, String base64Name) {
+    String text = text(object, textName);
+    String base64 = text(object, base64Name);
+    if ((text == null) == (base64 == null)) {
+      throw RequestException.badRequest(
+          "invalid_request", "give one of " + textName + " and " + base64Name);
+    }
+    if (base64 != null) {
+      try {
+        return Base64.getDecoder().decode(base64);
+      } catch (IllegalArgumentException _) {
+        throw RequestException.badRequest("invalid_request", base64Name + " is not base64");
+      }
+    }
+    return bytes(text == null ? "" : text, textName);
+  }
+
+  static byte[] bytes(String text, String name) {
+    byte[] bytes = PercentDecoding.bytes(text);
+    if (bytes == null) {
+      throw RequestException.badRequest("invalid_request", name + " has half a surrogate pair");
+    }
+    return bytes;
+  }
+
+  /** Returns whether the field is true. A missing field is false. */
+  public static boolean flag(JsonNode object, String name) {
+    JsonNode node = object.get(name);
+    if (node != null && !node.isBoolean()) {
+      throw RequestException.badRequest("invalid_request", name + " must be true or false");
+    }
+    return node != null && node.booleanValue();
+  }
+
+  public static long number(JsonNode object, String name) {
+    JsonNode node = object.get(name);
+    if (node == null || !node.isIntegralNumber() || !node.canConvertToLong()) {
+      throw RequestException.badRequest("invalid_request", name + " must be an integer");
+    }
+    long number = node.longValue();
+    if (number < 0) {
+      throw RequestException.badRequest("invalid_request", name + " must not be negative");
+    }
+    return number;
+  }
+}

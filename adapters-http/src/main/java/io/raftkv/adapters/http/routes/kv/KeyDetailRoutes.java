@@ -1,0 +1,245 @@
+package io.raftkv.adapters.http.routes.kv;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.adapters.http.call.HttpCall;
+import io.raftkv.adapters.http.call.LongResponses;
+import io.raftkv.adapters.http.message.Json;
+import io.raftkv.adapters.http.message.PercentDecoding;
+import io.raftkv.adapters.http.message.RequestException;
+import io.raftkv.adapters.http.routes.common.EntryJson;
+import io.raftkv.adapters.http.routes.common.LeaseId;
+import io.raftkv.adapters.http.routes.common.Preconditions;
+import io.raftkv.adapters.http.routes.common.RequestParser;
+import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.budget.ResponseSizes;
+import io.raftkv.application.syntax.GoDuration;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.VersionedValue;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Routes below a key: {@code ttl}, {@code version} and {@code cas}. */
+public final class KeyDetailRoutes {
+  /** The most bytes of JSON around a key and its value. */
+  private static final long FRAME_BYTES = 128;
+
+  private static final Set<String> CAS_FIELDS =
+      Set.of("expected_version", "new_value", "new_value_base64", "ttl", "lease");
+
+  private final Deadlines deadlines;
+
+  public KeyDetailRoutes(Deadlines deadlines) {
+    this.deadlines = deadlines;
+  }
+
+  public void ttl(HttpCall call) {
+    Key key = RequestParser.key(call);
+    call.await(
+        KeyRoutes.read(call, key),
+        reply -> {
+          VersionedValue found = KeyRoutes.found(call, reply);
+          if (found != null) {
+            ttl(call, key, found);
+          }
+        });
+  }
+
+  private void ttl(HttpCall call, Key key, VersionedValue found) {
+    if (!found.hasDeadline()) {
+      noTtl(
+          call,
+          key,
+          found.lease() == Command.NO_LEASE
+              ? "no expiration set"
+              : "the key lives as long as its lease",
+          found);
+      return;
+    }
+    Duration left = deadlines.remaining(found.deadlineMillis());
+    call.json(
+        200,
+        json -> {
+          json.writeStringField("key", key.utf8());
+          json.writeStringField("ttl", GoDuration.format(left));
+          json.writeNumberField("ttl_seconds", left.toSeconds());
+          EntryJson.writeLease(json, found);
+        });
+  }
+
+  private static void noTtl(
+      HttpCall call, Key key, String message, @Nullable VersionedValue found) {
+    call.json(
+        200,
+        json -> {
+          json.writeStringField("key", key.utf8());
+          json.writeNullField("ttl");
+          json.writeStringField("message", message);
+          if (found != null) {
+            EntryJson.writeLease(json, found);
+          }
+        });
+  }
+
+  /**
+   * Sets the time to live. The sender of a body probably means to write the key a/b/ttl, and not to
+   * let a/b expire. A key without plain slashes ignores the body, which older clients may send.
+   */
+  public void putTtl(HttpCall call) {
+    if (!KeyRoutes.hasPlainSlash(call)) {
+      setTtl(call);
+      return;
+    }
+    call.body(
+        body -> {
+          if (body.length > 0) {
+            throw RequestException.badRequest(
+                "invalid_request",
+                "this path sets a time to live, and takes no body" + call.route().endingHint());
+          }
+          setTtl(call);
+        });
+  }
+
+  private static void setTtl(HttpCall call) {
+    Preconditions.refuse(call.requestHeaders());
+    RequestId id = RequestParser.id(call);
+    Key key = RequestParser.key(call);
+    if (call.query().get("ttl") == null) {
+      throw RequestParser.invalidTtl().adding(call.route().endingHint());
+    }
+    Duration ttl =
+        GoDuration.parse(call.query().text("ttl"))
+            .filter(parsed -> !parsed.isNegative())
+            .orElseThrow(RequestParser::invalidTtl);
+    call.await(
+        call.store().setTimeToLive(key, ttl.isZero() ? null : ttl, id),
+        reply -> KeyRoutes.applied(call, reply, outcome -> ttlSet(call, key, ttl, outcome)));
+  }
+
+  private static void ttlSet(HttpCall call, Key key, Duration ttl, Outcome outcome) {
+    switch (outcome) {
+      case Outcome.DeadlineSet _ when ttl.isZero() ->
+          noTtl(call, key, "TTL removed successfully", null);
+      case Outcome.DeadlineSet _ ->
+          call.json(
+              200,
+              json -> {
+                json.writeStringField("key", key.utf8());
+                json.writeStringField("ttl", GoDuration.format(ttl));
+                json.writeStringField("message", "TTL updated successfully");
+              });
+      case Outcome.KeyNotFound _ -> call.fail(KeyRoutes.notFound(call));
+      default -> throw KeyRoutes.unexpected(outcome);
+    }
+  }
+
+  public void version(HttpCall call) {
+    Key key = RequestParser.key(call);
+    call.await(
+        call.reservation()
+            .read(() -> KeyRoutes.read(call, key), reply -> 2 * ResponseSizes.of(reply)),
+        granted -> {
+          VersionedValue found = KeyRoutes.found(call, LongResponses.granted(granted));
+          if (found == null) {
+            return;
+          }
+          if (found.value().size() >= HttpCall.WORKER_BYTES) {
+            call.onWorker(() -> version(call, key, found));
+          } else {
+            version(call, key, found);
+          }
+        });
+  }
+
+  private static void version(HttpCall call, Key key, VersionedValue found) {
+    byte[] bytes = found.value().toByteArray();
+    String text = PercentDecoding.utf8(bytes);
+    String name = key.utf8();
+    long value = text != null ? Json.printedBytes(text) : 4L * ((bytes.length + 2) / 3);
+    LongResponses.json(
+        call,
+        FRAME_BYTES + Json.printedBytes(name) + value,
+        json -> {
+          json.writeStringField("key", name);
+          if (text != null) {
+            json.writeStringField("value", text);
+          } else {
+            json.writeBinaryField("value_base64", bytes);
+          }
+          json.writeNumberField("version", found.version());
+          json.writeNumberField("mod_revision", found.modRevision());
+          EntryJson.writeLease(json, found);
+        });
+  }
+
+  public void compareAndSet(HttpCall call) {
+    Preconditions.refuse(call.requestHeaders());
+    RequestId id = RequestParser.id(call);
+    Key key = RequestParser.key(call);
+    parseBody(call, body -> compareAndSet(call, key, body, id));
+  }
+
+  /** Receives and parses a JSON body, then continues with it. Parses a long body on a worker. */
+  public static void parseBody(HttpCall call, Consumer<JsonNode> then) {
+    call.body(bytes -> parseBody(call, bytes, then));
+  }
+
+  /** Parses a body that has been received, then continues with it. */
+  public static void parseBody(HttpCall call, byte[] bytes, Consumer<JsonNode> then) {
+    RequestParser.refuseEncoded(call);
+    if (bytes.length >= HttpCall.WORKER_BYTES) {
+      call.onWorker(() -> then.accept(Json.parseObject(bytes)));
+    } else {
+      then.accept(Json.parseObject(bytes));
+    }
+  }
+
+  private void compareAndSet(HttpCall call, Key key, JsonNode body, @Nullable RequestId id) {
+    RequestParser.refuseUnknown(body, CAS_FIELDS);
+    long expected = RequestParser.number(body, "expected_version");
+    Value value = RequestParser.value(body, "new_value", "new_value_base64");
+    Duration ttl = RequestParser.timeToLive(RequestParser.text(body, "ttl"));
+    Precondition precondition =
+        expected == 0 ? new Precondition.Absent() : new Precondition.VersionIs(expected);
+    call.await(
+        KeyRoutes.put(call, key, value, ttl, precondition, LeaseId.of(body), id),
+        reply -> compared(call, reply));
+  }
+
+  private static void compared(HttpCall call, WriteReply reply) {
+    if (reply instanceof WriteReply.Applied(Outcome.PreconditionFailed failed)) {
+      call.json(
+          409,
+          json -> {
+            json.writeBooleanField("success", false);
+            json.writeStringField("message", "version mismatch");
+            json.writeNumberField("current_version", failed.currentVersion());
+            json.writeStringField("error", "version mismatch; read the key, then try again");
+            json.writeStringField("code", "version_mismatch");
+          });
+      return;
+    }
+    KeyRoutes.applied(
+        call,
+        reply,
+        outcome -> {
+          if (!(outcome instanceof Outcome.Written written)) {
+            throw KeyRoutes.unexpected(outcome);
+          }
+          call.json(
+              200,
+              json -> {
+                json.writeBooleanField("success", true);
+                json.writeNumberField("version", written.version());
+              });
+        });
+  }
+}

@@ -1,0 +1,3 @@
+/** The routes of leases and locks. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.adapters.http.routes.lease;

@@ -1,0 +1,99 @@
+package io.raftkv.adapters.raft.gossip;
+
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.JoinState;
+import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.network.PeerNetwork;
+import io.raftkv.adapters.raft.replica.AppliedIndex;
+import io.raftkv.adapters.raft.replica.Members;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Leadership;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.UUID;
+
+/** Writes the reports of this node about itself, for the other nodes. Safe for any thread. */
+public final class LocalStatus {
+  private static final String DISK_STALLED = "disk_stalled";
+
+  private final PeerNetwork network;
+  private final LocalIdentity identity;
+  private final JoinState joining;
+  private final ServingState serving;
+  private final CurrentReplica current;
+  private final AppliedIndex applied;
+  private final InstantSource clock;
+
+  public LocalStatus(
+      PeerNetwork network,
+      LocalIdentity identity,
+      JoinState joining,
+      ServingState serving,
+      CurrentReplica current,
+      AppliedIndex applied,
+      InstantSource clock) {
+    this.network = network;
+    this.identity = identity;
+    this.joining = joining;
+    this.serving = serving;
+    this.current = current;
+    this.applied = applied;
+    this.clock = clock;
+  }
+
+  /** Returns a report with these hashes of the state. */
+  PeerStatus write(List<PeerStatus.Sample> samples) {
+    boolean logIsBusy = current.isLogBusy();
+    ReplicaInfo info = current.info();
+    Members members = info == null ? current.members() : info.members();
+    UUID clusterId = identity.clusterId();
+    Refusal refusal = serving.refusal();
+    return new PeerStatus(
+        identity.nodeId(),
+        identity.release(),
+        clusterId == null ? joining.clusterToCreate() : clusterId,
+        identity.incarnation(),
+        identity.hasJoined(),
+        identity.address(),
+        network.clients(),
+        info == null ? Leadership.FOLLOWER : info.role(),
+        info == null ? -1 : info.term(),
+        info == null ? -1 : info.lastIndex(),
+        info == null ? -1 : info.commitIndex(),
+        applied.get(),
+        members.index(),
+        members.names(),
+        refusal != null ? ServingState.code(refusal) : serving.isDiskStalled() ? DISK_STALLED : "",
+        samples,
+        clock.millis(),
+        info == null || logIsBusy ? -1 : info.lastTerm(), // the end is not up to date then
+        network.condition());
+  }
+
+  /** Returns the report of a node that has not opened its log yet, and says who it would be. */
+  public PeerStatus writeBeforeStart(Member self) {
+    return new PeerStatus(
+        self.nodeId(),
+        identity.release(),
+        self.clusterId(),
+        self.incarnation(),
+        false,
+        identity.address(),
+        network.clients(),
+        Leadership.FOLLOWER,
+        -1,
+        -1,
+        -1,
+        -1,
+        -1,
+        List.of(),
+        "",
+        List.of(),
+        clock.millis(),
+        -1);
+  }
+}

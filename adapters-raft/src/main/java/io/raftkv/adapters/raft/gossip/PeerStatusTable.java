@@ -1,0 +1,56 @@
+package io.raftkv.adapters.raft.gossip;
+
+import io.raftkv.adapters.raft.message.PeerStatus;
+import java.time.Duration;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import org.jspecify.annotations.Nullable;
+
+/** The last report of each other node, and the time when it came. Safe for any thread. */
+public final class PeerStatusTable {
+  private final ConcurrentMap<String, Received> received = new ConcurrentHashMap<>();
+  private final InboundReachability directions = new InboundReachability();
+
+  private record Received(PeerStatus report, long atNanos) {}
+
+  void add(PeerStatus report) {
+    received.put(report.nodeId(), new Received(report, System.nanoTime()));
+  }
+
+  /** Returns in which directions the calls for reports get through. */
+  public InboundReachability directions() {
+    return directions;
+  }
+
+  void forget(String nodeId) {
+    received.remove(nodeId);
+  }
+
+  /** Returns the last report of the node, however old; null if there is none. */
+  public @Nullable PeerStatus last(String nodeId) {
+    Received last = received.get(nodeId);
+    return last == null ? null : last.report();
+  }
+
+  /** Returns the last report of the node; null if it is older than this age. */
+  public @Nullable PeerStatus recent(String nodeId, Duration age) {
+    Received last = received.get(nodeId);
+    return last == null || System.nanoTime() - last.atNanos() > age.toNanos()
+        ? null
+        : last.report();
+  }
+
+  /**
+   * Returns by how many milliseconds the given clock is ahead of the node's clock; 0 if the node
+   * has never reported. The node's clock is taken to run evenly since its last report. So a node
+   * that has been away for an hour still contradicts a wrong clock.
+   */
+  long aheadMillis(String nodeId, long clockMillis) {
+    Received last = received.get(nodeId);
+    if (last == null) {
+      return 0;
+    }
+    long since = Duration.ofNanos(System.nanoTime() - last.atNanos()).toMillis();
+    return clockMillis - last.report().clockMillis() - since;
+  }
+}

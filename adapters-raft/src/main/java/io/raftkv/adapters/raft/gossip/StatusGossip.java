@@ -1,0 +1,404 @@
+package io.raftkv.adapters.raft.gossip;
+
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.JoinState;
+import io.raftkv.adapters.raft.group.RaftThreads;
+import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.network.RemovalCheck;
+import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.Refusal;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges reports with the other nodes every second. A report tells who a node is, how far it is,
+ * where clients reach it, and the hashes of its state. From the reports a node learns that it was
+ * removed, that it has lost the data by which the others know it, or that its state has diverged.
+ * Safe for any thread.
+ */
+public final class StatusGossip {
+
+  /** The greatest age of a report that shows that a node is alive. */
+  public static final Duration RECENT = Duration.ofSeconds(3);
+
+  private static final Logger LOG = LogManager.getLogger(StatusGossip.class);
+  private static final String REMOVED = "removed";
+  private static final String OTHER_CLUSTER = "other_cluster";
+  private static final String LOST_DATA = "lost_data";
+
+  private final LocalIdentity identity;
+  private final JoinState joining;
+  private final ServingState serving;
+  private final CurrentReplica current;
+  private final LocalStatus selfReport;
+  private final PeerCalls peers;
+  private final PeerStatusTable reports;
+  private final DivergenceDetector comparison;
+  private final RaftThreads threads;
+
+  /** The last objection that was logged for each node, so that it is not logged every second. */
+  private final Map<String, String> objections = new ConcurrentHashMap<>();
+
+  /** The nodes that did not answer when they were last asked. */
+  private final UnreachablePeers silence = new UnreachablePeers(System::nanoTime);
+
+  /** The nodes that are about to become members. The leader must not take them for removed ones. */
+  private final Set<String> newcomers = ConcurrentHashMap.newKeySet();
+
+  public StatusGossip(
+      LocalIdentity identity,
+      JoinState joining,
+      ServingState serving,
+      CurrentReplica current,
+      LocalStatus selfReport,
+      PeerCalls peers,
+      PeerStatusTable reports,
+      DivergenceDetector comparison,
+      RaftThreads threads) {
+    this.identity = identity;
+    this.joining = joining;
+    this.serving = serving;
+    this.current = current;
+    this.selfReport = selfReport;
+    this.peers = peers;
+    this.reports = reports;
+    this.comparison = comparison;
+    this.threads = threads;
+  }
+
+  /** Returns the addresses of the other members that this node knows, by name. */
+  private Map<String, String> others() {
+    Map<String, String> known = current.members().addresses();
+    Map<String, String> members =
+        !known.isEmpty()
+            ? known
+            : joining.mode() instanceof StartMode.CreateTogether together
+                ? together.members()
+                : Map.of();
+    Map<String, String> others = new HashMap<>(members);
+    others.remove(identity.nodeId());
+    return others;
+  }
+
+  /** Asks all other nodes for their reports, and forgets former members. Does not block. */
+  public void askAll() {
+    others()
+        .forEach(
+            (name, address) -> {
+              var _ = ask(name, address);
+            });
+    forgetFormerMembers();
+    ReplicaInfo info = current.info();
+    if (info != null && info.leads() && !identity.hasJoined()) {
+      threads.work(() -> changeMember(Member::markedJoined));
+    }
+  }
+
+  /**
+   * Asks the node for its report.
+   *
+   * @return completes with the report, or with null if the node does not answer
+   */
+  public CompletableFuture<@Nullable PeerStatus> ask(String nodeId, String address) {
+    return handleReply(
+        nodeId,
+        acknowledgedIndex(nodeId),
+        peers.call(address, question(), PeerCalls.SHORT_TIMEOUT));
+  }
+
+  /** Asks the node as {@link #ask} does, but waits for a node that is still starting. */
+  public CompletableFuture<@Nullable PeerStatus> askWhenReady(
+      String nodeId, String address, Duration patience) {
+    return handleReply(
+        nodeId, acknowledgedIndex(nodeId), peers.callWhenReady(address, question(), patience));
+  }
+
+  private PeerMessage question() {
+    return new PeerMessage.Report(ownReport());
+  }
+
+  /** Returns this node's report. */
+  public PeerStatus ownReport() {
+    return selfReport.write(comparison.samples());
+  }
+
+  /** Returns the last entry that the node has acknowledged to this leader; -1 if there is none. */
+  private long acknowledgedIndex(String nodeId) {
+    Replica replica = current.get();
+    return replica == null ? -1 : replica.followerIndexes().getOrDefault(nodeId, -1L);
+  }
+
+  /**
+   * Processes the answer of a node.
+   *
+   * @param acknowledged the last entry that the node had acknowledged before it was asked; if its
+   *     log is shorter, it has lost its end
+   */
+  private CompletableFuture<@Nullable PeerStatus> handleReply(
+      String nodeId, long acknowledged, CompletableFuture<PeerMessage> reply) {
+    return reply.handle(
+        (answer, fault) -> {
+          if (answer instanceof PeerMessage.ReportReply(PeerStatus report, String objection)) {
+            reports.directions().answered(nodeId);
+            if (silence.end(nodeId)) {
+              LOG.info("the node {} answers again", nodeId);
+            }
+            if (hasLostData(report)) {
+              logLostData(report);
+            } else {
+              process(report);
+              Replica replica = current.get();
+              if (replica != null
+                  && report.nodeId().equals(nodeId) // another node may have its former address
+                  && report.lastLogTerm() >= 0
+                  && report.lastLogIndex() < acknowledged) {
+                replica.forgetMatch(nodeId, report.lastLogIndex());
+              }
+              if (!objection.isEmpty()) {
+                handleObjection(nodeId, objection);
+              }
+            }
+            return report;
+          }
+          if (identity.isInFirstGroup()) { // once for the node, not for each shard
+            silence.begin(nodeId, fault);
+          }
+          return null;
+        });
+  }
+
+  /** Processes the report of another node, and returns this node's report. */
+  public PeerMessage answer(PeerStatus report) {
+    reports.directions().called(report.nodeId());
+    if (isExpectedBy(report)) {
+      threads.work(this::abandonOwnCluster);
+    }
+    if (identity.member() == null && isExpectedByUnlisted(report)) {
+      joining.setExpectedBy(report.nodeId());
+    }
+    String objection = objectionTo(report);
+    if (objection.isEmpty()) {
+      process(report);
+    }
+    return new PeerMessage.ReportReply(ownReport(), objection);
+  }
+
+  private void process(PeerStatus report) {
+    UUID mine = identity.clusterId();
+    if (mine == null || !mine.equals(report.clusterId())) {
+      return;
+    }
+    reports.add(report);
+    Member member = identity.member();
+    Member.Peer reported = new Member.Peer(report.incarnation(), report.release().format());
+    boolean isMember = !report.members().isEmpty(); // else it may yet start with other data
+    if (member != null && isMember && changesPeer(member.peers().get(report.nodeId()), reported)) {
+      threads.work(() -> changeMember(known -> known.withPeer(report.nodeId(), reported)));
+    }
+    ReplicaInfo info = current.info();
+    if (info != null) {
+      boolean fromLeader = report.nodeId().equals(info.leaderId());
+      if (fromLeader && report.members().contains(identity.nodeId()) && !identity.hasJoined()) {
+        threads.work(() -> changeMember(Member::markedJoined));
+      }
+      DivergenceDetector.Verdict verdict =
+          comparison.compare(report, info.members().addresses().size(), fromLeader);
+      if (verdict == DivergenceDetector.Verdict.WRONG) {
+        serving.stop(
+            Refusal.DIVERGED,
+            "its state differs from that of the other nodes after the same entry of the log;"
+                + " remove it from the cluster, move its folders away and let it join again");
+      }
+    }
+  }
+
+  /**
+   * Returns whether the report changes what is known of the peer. Data that the cluster knows to be
+   * lost do not.
+   */
+  private static boolean changesPeer(Member.@Nullable Peer known, Member.Peer reported) {
+    return known == null
+        || reported.incarnation().supersedes(known.incarnation())
+        || (reported.incarnation().equals(known.incarnation())
+            && reported.format() != known.format());
+  }
+
+  /** Returns whether the node has lost the data by which it is known, and cannot be trusted. */
+  private boolean hasLostData(PeerStatus report) {
+    Member member = identity.member();
+    Member.Peer known = member == null ? null : member.peers().get(report.nodeId());
+    return known != null && isReplacement(report.incarnation(), known.incarnation());
+  }
+
+  private static boolean isReplacement(Incarnation reported, Incarnation known) {
+    return !reported.equals(known) && !reported.supersedes(known);
+  }
+
+  private void changeMember(UnaryOperator<Member> change) {
+    try {
+      identity.change(change);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns why the node that sent the report is not accepted; empty if it is. */
+  private String objectionTo(PeerStatus report) {
+    Member member = identity.member();
+    if (member == null || report.clusterId() == null) {
+      return "";
+    }
+    if (!member.clusterId().equals(report.clusterId())) {
+      return OTHER_CLUSTER
+          + ": the node "
+          + identity.nodeId()
+          + " at "
+          + identity.address()
+          + " belongs to another cluster (raft.initial_cluster must be the same on all nodes,"
+          + " and their data must belong to the same cluster)";
+    }
+    if (hasLostData(report)) {
+      return LOST_DATA
+          + ": "
+          + report.nodeId()
+          + " has lost the data that the cluster expects it to have; remove it from the cluster,"
+          + " then let it join again (raft.join_addr)";
+    }
+    ReplicaInfo info = current.info();
+    boolean removed =
+        report.joined()
+            && info != null
+            && info.leaderReady()
+            && !RemovalCheck.isNewer(report, info)
+            && info.members().previous().isEmpty()
+            && info.commitIndex() >= info.members().index()
+            && !info.members().contains(report.nodeId())
+            && !newcomers.contains(report.nodeId());
+    return removed ? REMOVED + ": by the leader " + identity.nodeId() : "";
+  }
+
+  /**
+   * Returns whether another cluster expects this node to have data, while this node has just
+   * created a cluster of its own. That happens if its disk was lost and it was started with
+   * raft.bootstrap as before.
+   */
+  private boolean isExpectedBy(PeerStatus report) {
+    UUID mine = identity.clusterId();
+    return joining.wasCreatedEmpty()
+        && mine != null
+        && report.clusterId() != null
+        && !mine.equals(report.clusterId())
+        && report.members().contains(identity.nodeId())
+        && current.members().addresses().size() <= 1;
+  }
+
+  /**
+   * Returns whether the node expects this one to have data, and is not one of the first members.
+   * Only the first members are asked when a cluster is created.
+   */
+  private boolean isExpectedByUnlisted(PeerStatus report) {
+    return report.members().contains(identity.nodeId())
+        && !report.obstacle().equals(ServingState.code(Refusal.REMOVED))
+        && joining.configured() instanceof StartMode.CreateTogether first
+        && !first.members().containsKey(report.nodeId());
+  }
+
+  private void abandonOwnCluster() {
+    changeMember(Member::markedRemoved);
+    serving.stop(
+        Refusal.REMOVED,
+        "another cluster expects this node to have data, but the data are lost, and the node has"
+            + " created a new cluster instead; remove the node from the old cluster, move its"
+            + " folders away and start it with raft.join_addr");
+  }
+
+  /** Logs, once, that the node has lost its data but claims to belong to a cluster. */
+  private void logLostData(PeerStatus report) {
+    if (report.clusterId() != null
+        && !LOST_DATA.equals(objections.put(report.nodeId(), LOST_DATA))) {
+      LOG.error(
+          "{} has lost the data by which this node knows it, so its reports are ignored; remove"
+              + " it from the cluster, then let it join again (raft.join_addr)",
+          report.nodeId());
+    }
+  }
+
+  private void handleObjection(String by, String objection) {
+    String code = objection.substring(0, Math.max(0, objection.indexOf(':')));
+    switch (code) {
+      case REMOVED -> threads.work(this::leaveCluster);
+      case LOST_DATA -> serving.stop(Refusal.REMOVED, objection);
+      default -> {
+        if (!objection.equals(objections.put(by, objection))) { // once, not every second
+          LOG.error("the node {} does not accept this node: {}", by, objection);
+        }
+      }
+    }
+  }
+
+  /** Stores that this node was removed, so that it stays out, and stops serving. */
+  private void leaveCluster() {
+    changeMember(Member::markedRemoved);
+    serving.stop(
+        Refusal.REMOVED,
+        "it was removed from the cluster; to let it join again, move its data folders away and"
+            + " start it with raft.join_addr");
+  }
+
+  /** Forgets the nodes that were removed. They may come back with a new folder. */
+  private void forgetFormerMembers() {
+    Member member = identity.member();
+    ReplicaInfo info = current.info();
+    if (member == null || info == null || info.members().index() < 0) {
+      return;
+    }
+    List<String> former = new ArrayList<>(member.peers().keySet());
+    former.removeAll(info.members().voters());
+    former.removeAll(newcomers);
+    if (!former.isEmpty() && info.commitIndex() >= info.members().index()) {
+      threads.work(
+          () ->
+              former.forEach(
+                  peer -> {
+                    reports.forget(peer);
+                    comparison.forget(peer);
+                    changeMember(known -> known.withoutPeer(peer));
+                  }));
+    }
+  }
+
+  /** Returns whether the objection says that the two nodes belong to different clusters. */
+  public static boolean isOfOtherCluster(String objection) {
+    return objection.startsWith(OTHER_CLUSTER);
+  }
+
+  /** Notes whether the node is about to become a member. */
+  public void setJoining(String nodeId, boolean now) {
+    if (now) {
+      newcomers.add(nodeId);
+    } else {
+      newcomers.remove(nodeId);
+    }
+  }
+}

@@ -1,0 +1,75 @@
+package io.raftkv.adapters.raft.group;
+
+import io.raftkv.adapters.raft.lifecycle.ReplicaSupervisor;
+import io.raftkv.adapters.raft.replica.Members;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the replica of a group while this node takes part in Raft. {@link ReplicaSupervisor} opens
+ * and closes it. Safe for any thread.
+ */
+public final class CurrentReplica {
+  /** The longest time that a healthy disk keeps the log busy. A slow or hanging one takes more. */
+  private static final long DISK_USE_MAX_NANOS = 100_000_000;
+
+  private volatile @Nullable Replica replica;
+
+  /** The members when the replica was last asked. They are known even without a replica. */
+  private volatile Members lastMembers = Members.NONE;
+
+  private volatile boolean usingDisk;
+  private volatile long diskUseStartNanos;
+
+  public void set(@Nullable Replica open) {
+    replica = open;
+  }
+
+  /** Returns the replica; null while the node takes no part in Raft. */
+  public @Nullable Replica get() {
+    return replica;
+  }
+
+  /** Returns what the replica knows now; null if there is none. */
+  public @Nullable ReplicaInfo info() {
+    Replica open = replica;
+    ReplicaInfo info = open == null ? null : open.info(isLogBusy());
+    if (info != null && info.members().index() != lastMembers.index()) {
+      lastMembers = info.members();
+    }
+    return info;
+  }
+
+  /** Returns the members that this node knows, even while it takes no part in Raft. */
+  public Members members() {
+    ReplicaInfo info = info();
+    return info == null ? lastMembers : info.members();
+  }
+
+  /** Returns the term of the replica; -1 if there is none. */
+  public long term() {
+    Replica open = replica;
+    return open == null ? -1 : open.term();
+  }
+
+  /** Waits for the outcomes of writes that this node has proposed, or the timeout. Blocks. */
+  public void awaitOutcomes(Duration patience) {
+    Replica open = replica;
+    if (open != null) {
+      open.awaitOutcomes(patience);
+    }
+  }
+
+  /** Notes whether the log's thread is busy with the disk. Called before and after. */
+  public void usingDisk(boolean now) {
+    diskUseStartNanos = System.nanoTime();
+    usingDisk = now;
+  }
+
+  /** Returns whether the log waits for its disk, so that its end may not be up to date. */
+  public boolean isLogBusy() {
+    return usingDisk && System.nanoTime() - diskUseStartNanos > DISK_USE_MAX_NANOS;
+  }
+}

@@ -1,0 +1,61 @@
+package io.raftkv.adapters.raft.group;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells a process that may open no more files from a broken disk. A shortage of files passes, and
+ * damages nothing on the disk.
+ */
+public final class FdExhaustion {
+  private static final Logger LOG = LogManager.getLogger(FdExhaustion.class);
+  private static final Path ALWAYS_THERE = Path.of("/dev/null");
+  private static final String EMFILE = "Too many open files";
+
+  /** The approximate number of files and sockets that a replica opens when it starts. */
+  private static final int FILES_FOR_REPLICA = 32;
+
+  private FdExhaustion() {}
+
+  /** Returns whether the fault came from a shortage of files. */
+  public static boolean explains(@Nullable Throwable fault) {
+    for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
+      if (String.valueOf(cause.getMessage()).contains(EMFILE)) {
+        return true;
+      }
+    }
+    return isNow(); // the fault may be worded otherwise, or in another language
+  }
+
+  /** Returns whether too few files are left for a replica. Opens that many for a moment. */
+  public static boolean isNow() {
+    List<InputStream> opened = new ArrayList<>();
+    try {
+      if (Files.exists(ALWAYS_THERE)) {
+        for (int i = 0; i < FILES_FOR_REPLICA; i++) {
+          opened.add(Files.newInputStream(ALWAYS_THERE));
+        }
+      }
+      return false;
+    } catch (IOException none) {
+      return true;
+    } finally {
+      opened.forEach(FdExhaustion::close);
+    }
+  }
+
+  private static void close(InputStream file) {
+    try {
+      file.close();
+    } catch (IOException e) {
+      LOG.debug("{} could not be closed", ALWAYS_THERE, e);
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package io.raftkv.adapters.raft.group;
+
+import io.raftkv.application.api.Refusal;
+import java.util.Locale;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Knows what keeps this node from serving a group, if anything does. Safe for any thread. */
+public final class ServingState {
+  private static final Logger LOG = LogManager.getLogger(ServingState.class);
+
+  private final String group;
+  private volatile @Nullable UnavailableReason obstacle;
+  private volatile boolean installing;
+  private volatile boolean diskStalled;
+  private volatile boolean closed;
+
+  /**
+   * The reason why the node does not serve. It stays until somebody removes the cause.
+   *
+   * @param restart whether only a restart of the process helps
+   */
+  public record UnavailableReason(Refusal refusal, String reason, boolean restart) {}
+
+  /** Creates the state of the group with this name, which is empty for the first group. */
+  public ServingState(String group) {
+    this.group = group;
+  }
+
+  /** Takes the node out of service. If it already is, the first reason stays. */
+  public void stop(Refusal refusal, String reason) {
+    stop(new UnavailableReason(refusal, reason, false));
+  }
+
+  /** Takes the node out of service until a restart, because its log has failed. */
+  public void logFailed(String reason) {
+    stop(new UnavailableReason(Refusal.LOG_FAILED, reason + ", then restart it", true));
+  }
+
+  private synchronized void stop(UnavailableReason reason) {
+    if (obstacle == null && !closed) { // a stop interrupts threads that use the disk
+      obstacle = reason;
+      if (group.isEmpty()) {
+        LOG.error("this node stops serving ({}): {}", code(reason.refusal()), reason.reason());
+      } else if (reason.refusal() == Refusal.REMOVED) {
+        LOG.info("{} goes on without this node", group);
+      } else {
+        LOG.error(
+            "this node stops serving {} ({}): {}", group, code(reason.refusal()), reason.reason());
+      }
+    }
+  }
+
+  /** Puts the node back into service if this refusal kept it out. */
+  public synchronized void resume(Refusal refusal) {
+    UnavailableReason known = obstacle;
+    if (known != null && known.refusal() == refusal) {
+      obstacle = null;
+      LOG.info("this node serves again");
+    }
+  }
+
+  /** Notes whether a snapshot of another node is about to replace the state. */
+  public void installing(boolean now) {
+    installing = now;
+  }
+
+  public void diskStalled(boolean now) {
+    diskStalled = now;
+  }
+
+  /** Returns whether the log's disk has stalled. The node serves what it can without the disk. */
+  public boolean isDiskStalled() {
+    return diskStalled;
+  }
+
+  public void close() {
+    closed = true;
+  }
+
+  public boolean isClosed() {
+    return closed;
+  }
+
+  /** Returns what keeps this node from serving, whoever leads; null if nothing does. */
+  public @Nullable Refusal refusal() {
+    if (closed) {
+      return Refusal.SHUTTING_DOWN;
+    }
+    UnavailableReason known = obstacle;
+    if (known != null) {
+      return known.refusal();
+    }
+    return installing ? Refusal.RECOVERING : null;
+  }
+
+  /** Returns the reason with an explanation for people; null if there is none. */
+  public @Nullable UnavailableReason obstacle() {
+    return obstacle;
+  }
+
+  public static String code(Refusal refusal) {
+    return refusal.name().toLowerCase(Locale.ROOT);
+  }
+}

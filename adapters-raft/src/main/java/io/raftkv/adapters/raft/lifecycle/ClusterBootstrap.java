@@ -1,0 +1,221 @@
+package io.raftkv.adapters.raft.lifecycle;
+
+import io.raftkv.adapters.raft.group.JoinState;
+import io.raftkv.adapters.raft.group.RaftThreads;
+import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates a cluster together with the other first members, or lets the node join an existing one.
+ * It is for nodes whose settings name both the first members and a member to join, so that the
+ * settings never have to change.
+ *
+ * <p>The cluster is created once all first members answer, by those that hold the same data. A node
+ * without data waits to be admitted if another one has data or already belongs to a cluster. So no
+ * empty cluster appears beside existing data.
+ */
+public final class ClusterBootstrap {
+  private static final Logger LOG = LogManager.getLogger(ClusterBootstrap.class);
+
+  /** The time in which each running member has asked all others for a report at least twice. */
+  private static final Duration LISTENING = Duration.ofSeconds(3);
+
+  /** The same time if members are listed by host name, since a changed address is noticed late. */
+  private static final Duration LISTENING_BY_NAME = Duration.ofSeconds(15);
+
+  /** The pause between two attempts, which may fail at once. */
+  private static final Duration PAUSE = Duration.ofMillis(500);
+
+  private final LocalIdentity identity;
+  private final JoinState joining;
+  private final ServingState serving;
+  private final PeerProbe census;
+  private final ReplicaSupervisor keeper;
+  private final RaftThreads threads;
+  private long startNanos; // confined to the creating thread
+  private String lastLogged = ""; // confined to the creating thread
+
+  public ClusterBootstrap(
+      LocalIdentity identity,
+      JoinState joining,
+      ServingState serving,
+      PeerProbe census,
+      ReplicaSupervisor keeper,
+      RaftThreads threads) {
+    this.identity = identity;
+    this.joining = joining;
+    this.serving = serving;
+    this.census = census;
+    this.keeper = keeper;
+    this.threads = threads;
+  }
+
+  /**
+   * Creates the cluster with the other first members, or lets the node wait to be admitted. A node
+   * without data may decide that later, in the background. A node with data blocks until all others
+   * answer.
+   *
+   * @param self the identity of this node if it creates the cluster
+   * @param members the addresses of the first members, by name
+   * @return why the node can do neither, or null
+   * @throws IOException if the disk fails
+   */
+  @Nullable String createOrJoin(Member self, Map<String, String> members, boolean restored)
+      throws IOException {
+    startNanos = System.nanoTime();
+    if (restored) {
+      return createWithData(self, members);
+    }
+    if (!tryOnce(self, members)) {
+      threads.work(() -> keepTrying(self, members));
+    }
+    return null;
+  }
+
+  private void keepTrying(Member self, Map<String, String> members) {
+    try {
+      while (!serving.isClosed() && identity.member() == null && !tryOnce(self, members)) {
+        pause();
+      }
+    } catch (IOException e) {
+      serving.logFailed(
+          "it could neither create nor join a cluster: " + e.getMessage() + "; repair that");
+    }
+  }
+
+  /** Asks the other members once and acts on their answers. Returns false if it must ask again. */
+  private boolean tryOnce(Member self, Map<String, String> members) throws IOException {
+    PeerProbe.Result others = census.askWhenReady(self, members);
+    for (Map.Entry<String, PeerProbe.Response> other : others.answers().entrySet()) {
+      if (hasOtherCluster(other.getValue(), self)) {
+        LOG.warn(
+            "{} has data or belongs to an existing cluster; this node has no data, and joins as"
+                + " a new member",
+            other.getKey());
+        joining.joinAsNewMember();
+        return true;
+      }
+    }
+    String expecting = joining.expectedBy();
+    if (!others.silent().isEmpty()) {
+      logOnce(
+          "waiting for "
+              + String.join(", ", others.silent())
+              + ": a cluster is created once all its first members answer. If there is a cluster"
+              + " already, this node waits until one of its members admits it"
+              + " (raft.join_addr)");
+      joining.joinAsNewMember();
+    } else if (expecting != null && !isInThisCluster(expecting, self, others)) {
+      logOnce(
+          expecting
+              + " belongs to a cluster that expects this node to have data, but the data are"
+              + " lost. This node creates no cluster, and waits until a member admits it;"
+              + " if most nodes have lost their data, see raftkv recover");
+      joining.joinAsNewMember();
+    } else if (System.nanoTime() - startNanos < listeningTime(members).toNanos()) {
+      logOnce(
+          "all first members answer: their cluster is created within "
+              + listeningTime(members).toSeconds()
+              + " s, unless a node has data of it");
+    } else {
+      var _ = keeper.create(self, members); // false if a leader has just admitted this node
+      return true;
+    }
+    return false;
+  }
+
+  /** Logs the text, unless it is the same as the last time. */
+  private void logOnce(String text) {
+    if (!text.equals(lastLogged)) {
+      lastLogged = text;
+      LOG.info(text);
+    }
+  }
+
+  /**
+   * Returns whether the member that expects this node belongs to the cluster that is being created:
+   * another first member already lists both.
+   */
+  private static boolean isInThisCluster(String expecting, Member self, PeerProbe.Result others) {
+    return others.answers().values().stream()
+        .map(answer -> answer.report().members())
+        .anyMatch(members -> members.contains(expecting) && members.contains(self.nodeId()));
+  }
+
+  /**
+   * Returns how long to wait for reports of members that joined after the first ones. Only the
+   * first members are asked.
+   */
+  private static Duration listeningTime(Map<String, String> members) {
+    return members.values().stream().allMatch(ClusterBootstrap::isLiteral)
+        ? LISTENING
+        : LISTENING_BY_NAME;
+  }
+
+  private static boolean isLiteral(String address) {
+    String host = address.substring(0, address.lastIndexOf(':'));
+    try {
+      return InetAddress.ofLiteral(host) != null;
+    } catch (IllegalArgumentException aName) {
+      return false;
+    }
+  }
+
+  private void pause() {
+    threads.completeOnTimeout(new CompletableFuture<>(), PAUSE, true).join();
+  }
+
+  private static boolean hasOtherCluster(PeerProbe.Response answer, Member self) {
+    PeerStatus report = answer.report();
+    return !answer.objection().isEmpty()
+        || (report.clusterId() != null
+            && (!report.clusterId().equals(self.clusterId()) || hasClusterWithout(report, self)));
+  }
+
+  /** Returns whether the node's cluster exists and this node is not a member of it. */
+  private static boolean hasClusterWithout(PeerStatus report, Member self) {
+    return !report.members().isEmpty() && !report.members().contains(self.nodeId());
+  }
+
+  private @Nullable String createWithData(Member self, Map<String, String> members)
+      throws IOException {
+    while (!serving.isClosed()) {
+      PeerProbe.Result others = census.askWhenReady(self, members);
+      Map<String, String> withSameData = new HashMap<>(members);
+      for (Map.Entry<String, PeerProbe.Response> other : others.answers().entrySet()) {
+        if (hasOtherCluster(other.getValue(), self)) {
+          return other.getKey()
+              + " has other data than this node, or belongs to an existing cluster; restore the"
+              + " same backup into both, or empty the folder of one, which then joins the"
+              + " other";
+        }
+        if (other.getValue().report().clusterId() == null) {
+          withSameData.remove(other.getKey());
+        }
+      }
+      if (others.silent().isEmpty()) {
+        LOG.info(
+            "creating a cluster with the data of {}", String.join(", ", withSameData.keySet()));
+        var _ = keeper.create(self, withSameData);
+        return null;
+      }
+      LOG.warn(
+          "waiting for {}, which may also have data; to create the cluster without them, start"
+              + " this node once with --raft.initial-cluster= --raft.join-addr= --raft.bootstrap",
+          String.join(", ", others.silent()));
+      pause();
+    }
+    return null;
+  }
+}

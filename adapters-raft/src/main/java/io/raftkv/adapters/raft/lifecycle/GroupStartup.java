@@ -1,0 +1,140 @@
+package io.raftkv.adapters.raft.lifecycle;
+
+import io.raftkv.adapters.raft.group.JoinState;
+import io.raftkv.adapters.raft.log.RatisLogPrefix;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.options.RaftOptions;
+import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.adapters.raft.replica.ReplicaPorts;
+import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.log.BatchCodec;
+import io.raftkv.application.port.log.LogPrefix;
+import io.raftkv.application.port.log.LogStart;
+import io.raftkv.application.port.log.SnapshotStore;
+import io.raftkv.domain.hash.AppliedState;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens this node's replica of a group: resumes a known membership, waits to be admitted, or
+ * creates the cluster. Used once.
+ */
+public final class GroupStartup {
+  private final RaftOptions options;
+  private final LocalIdentity identity;
+  private final JoinState joining;
+  private final PeerProbe census;
+  private final ClusterBootstrap creation;
+  private final ReplicaSupervisor keeper;
+  private final VoteRecovery voteRecovery;
+
+  public GroupStartup(
+      RaftOptions options,
+      LocalIdentity identity,
+      JoinState joining,
+      PeerProbe census,
+      ClusterBootstrap creation,
+      ReplicaSupervisor keeper,
+      VoteRecovery voteRecovery) {
+    this.options = options;
+    this.identity = identity;
+    this.joining = joining;
+    this.census = census;
+    this.creation = creation;
+    this.keeper = keeper;
+    this.voteRecovery = voteRecovery;
+  }
+
+  /**
+   * Loads the newest snapshot and starts the replica. Blocks.
+   *
+   * @param listener learns of each snapshot that is taken later
+   * @throws IOException if the disk fails
+   */
+  public LogStart open(ReplicaPorts ports, SnapshotStore.Listener listener) throws IOException {
+    try {
+      return openKnown(ports, listener);
+    } catch (NewerFormatException e) {
+      return new LogStart.Refused(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private LogStart openKnown(ReplicaPorts ports, SnapshotStore.Listener listener)
+      throws IOException, NewerFormatException {
+    AppliedState snapshot;
+    switch (ports.snapshots().open(ports.state(), earlierEntries(ports.codec()), listener)) {
+      case SnapshotStore.Opened.Refused(String reason) -> {
+        return new LogStart.Refused(reason);
+      }
+      case SnapshotStore.Opened.Loaded(AppliedState view) -> snapshot = view;
+    }
+    Member known = identity.read();
+    if (known != null && known.incarnation().wasAdmitted() && !known.joined()) {
+      joining.joinAsNewMember(); // a leader was about to admit it
+    }
+    StartCheck.Decision decision =
+        new StartCheck(options, identity).decide(known, identity.incarnation(), snapshot);
+    keeper.prepare(ports);
+    long torn = 0;
+    String refusal = null;
+    switch (decision) {
+      case StartCheck.Decision.Refused(String reason) -> refusal = reason;
+      case StartCheck.Decision.Resume resume -> {
+        torn = resume.tornBytes();
+        refusal = census.otherClusterObjection(resume.member(), options.startMode());
+        if (refusal == null) {
+          keeper.resume(resume);
+          voteRecovery.check(); // a lone node can decide at once
+        }
+      }
+      case StartCheck.Decision.AwaitAdmission _ -> keeper.listen();
+      case StartCheck.Decision.Create(Member member, Map<String, String> members) ->
+          refusal = createCluster(member, members, known != null, snapshot != null);
+    }
+    if (refusal != null) {
+      return new LogStart.Refused(refusal);
+    }
+    long covered = snapshot == null ? 0 : snapshot.appliedIndex();
+    return new LogStart.Ready(covered, covered, 0, torn);
+  }
+
+  private LogPrefix earlierEntries(BatchCodec codec) throws IOException, NewerFormatException {
+    Member known = identity.read();
+    return known == null
+        ? LogPrefix.NONE
+        : new RatisLogPrefix(options.logFolder(known.clusterId()), codec, options.cipher());
+  }
+
+  /**
+   * Creates a cluster, or joins an existing one. Returns why it can do neither, or null.
+   *
+   * @param again whether the node tried this before a restart
+   * @param hasData whether the node has data
+   */
+  private @Nullable String createCluster(
+      Member member, Map<String, String> members, boolean again, boolean hasData)
+      throws IOException {
+    if (hasData) {
+      joining.setClusterToCreate(member.clusterId()); // before another node can ask
+    }
+    keeper.listen();
+    boolean isFirstMemberWithData = hasData && !member.incarnation().wasAdmitted();
+    if ((!again || isFirstMemberWithData) // a node with data may have tried with fewer members
+        && options.startMode() instanceof StartMode.CreateTogether all
+        && all.rejoins()) {
+      return creation.createOrJoin(member, members, hasData);
+    }
+    List<String> objections = census.ask(member, members).objections();
+    if (!objections.isEmpty()) {
+      return objections.getFirst();
+    }
+    var _ = keeper.create(member, members);
+    if (!hasData && options.startMode() instanceof StartMode.CreateAlone) {
+      joining.markCreatedEmpty();
+    }
+    return null;
+  }
+}

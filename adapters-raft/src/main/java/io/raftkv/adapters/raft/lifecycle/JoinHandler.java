@@ -1,0 +1,82 @@
+package io.raftkv.adapters.raft.lifecycle;
+
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.JoinState;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.options.StartMode;
+import java.io.IOException;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/** Makes this node ready to join a cluster when the leader of that cluster asks for it. */
+public final class JoinHandler {
+  private static final Logger LOG = LogManager.getLogger(JoinHandler.class);
+
+  private final LocalIdentity identity;
+  private final JoinState joining;
+  private final CurrentReplica current;
+  private final ReplicaSupervisor keeper;
+
+  public JoinHandler(
+      LocalIdentity identity, JoinState joining, CurrentReplica current, ReplicaSupervisor keeper) {
+    this.identity = identity;
+    this.joining = joining;
+    this.current = current;
+    this.keeper = keeper;
+  }
+
+  /**
+   * Creates the log of the asking leader's cluster, which is empty until the leader adds this node.
+   * Returns why this node cannot join, or an empty text if it is ready. Blocks.
+   */
+  public synchronized String prepare(PeerMessage.Prepare question) {
+    UUID clusterId = question.clusterId();
+    if (!question.nodeId().equals(identity.nodeId())) {
+      return "this node is " + identity.nodeId() + ", not " + question.nodeId();
+    }
+    if (question.format() > identity.release().format()) {
+      return "it runs version "
+          + identity.release().version()
+          + ", which cannot read all data of the cluster; start it with the version of the"
+          + " members";
+    }
+    Member member = identity.member();
+    if (member != null) {
+      return objectionTo(member, clusterId);
+    }
+    if (current.get() == null || !(joining.mode() instanceof StartMode.Join)) {
+      return "it was not started to join a cluster (raft.join_addr)";
+    }
+    try {
+      Member admitted =
+          Member.create(
+              identity.nodeId(),
+              clusterId,
+              identity.incarnation().admittedAt(question.configurationIndex()));
+      if (!keeper.create(admitted, Map.of())) {
+        return "it has just created a cluster of its own; ask again";
+      }
+      LOG.info("ready to join the cluster {}; waiting until its leader adds this node", clusterId);
+      return "";
+    } catch (IOException e) {
+      LOG.error(
+          "this node cannot join the cluster because its disk failed; repair the disk and"
+              + " ask again",
+          e);
+      return "its disk failed: " + e.getMessage();
+    }
+  }
+
+  private static String objectionTo(Member member, UUID clusterId) {
+    if (!member.clusterId().equals(clusterId)) {
+      return "its data belong to another cluster; move its folders away to let it join this one";
+    }
+    return member.removed()
+        ? "it was removed from this cluster; move its folders away to let it join again"
+        : "";
+  }
+}

@@ -1,0 +1,256 @@
+package io.raftkv.adapters.raft.lifecycle;
+
+import io.raftkv.adapters.raft.gossip.DivergenceDetector;
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.ElectionHistory;
+import io.raftkv.adapters.raft.group.FdExhaustion;
+import io.raftkv.adapters.raft.group.RaftThreads;
+import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.options.RaftObserver;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.replica.AppliedIndex;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaEvents;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.log.SnapshotStore;
+import io.raftkv.domain.hash.AppliedState;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Acts on the events of this node's replica. */
+public final class ReplicaEventHandler implements ReplicaEvents {
+  private static final Logger LOG = LogManager.getLogger(ReplicaEventHandler.class);
+
+  /** The time after which a commit is announced to followers, if no other entry follows. */
+  private static final Duration ANNOUNCEMENT_DELAY = Duration.ofMillis(5);
+
+  /** The longest time in which a snapshot is loaded, unless its replica has closed meanwhile. */
+  private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(10);
+
+  private final String group;
+  private final LocalIdentity identity;
+  private final ServingState serving;
+  private final CurrentReplica current;
+  private final PeerCalls peers;
+  private final SnapshotStore snapshots;
+  private final AppliedIndex applied;
+  private final DivergenceDetector comparison;
+  private final ReplicaSupervisor keeper;
+  private final RaftThreads threads;
+  private final RaftObserver observer;
+  private final ElectionHistory elections = new ElectionHistory();
+  private final AtomicBoolean announcing = new AtomicBoolean();
+
+  public ReplicaEventHandler(
+      String group,
+      LocalIdentity identity,
+      ServingState serving,
+      CurrentReplica current,
+      PeerCalls peers,
+      SnapshotStore snapshots,
+      AppliedIndex applied,
+      DivergenceDetector comparison,
+      ReplicaSupervisor keeper,
+      RaftThreads threads,
+      RaftObserver observer) {
+    this.group = group;
+    this.identity = identity;
+    this.serving = serving;
+    this.current = current;
+    this.peers = peers;
+    this.snapshots = snapshots;
+    this.applied = applied;
+    this.comparison = comparison;
+    this.keeper = keeper;
+    this.threads = threads;
+    this.observer = observer;
+  }
+
+  @Override
+  public void leaderChanged(String leaderId) {
+    Replica replica = current.get();
+    long term = replica == null ? 0 : replica.term();
+    if (elections.recordLeader(leaderId, term)) {
+      LOG.info("{} leads {}in term {}", leaderId, group.isEmpty() ? "" : group + " ", term);
+    }
+  }
+
+  /** Returns the leaders since this node's start. */
+  public ElectionHistory elections() {
+    return elections;
+  }
+
+  @Override
+  public void applied(AppliedState view, int commands) {
+    comparison.applied(view);
+    if (commands > 0) {
+      observer.batchApplied(commands);
+    }
+    Replica replica = current.get();
+    if (replica != null && replica.leads() && announcing.compareAndSet(false, true)) {
+      threads.after(ANNOUNCEMENT_DELAY, this::announceCommit);
+    }
+  }
+
+  /** Tells the followers that the last entry is committed. Other entries need no call. */
+  private void announceCommit() {
+    announcing.set(false);
+    Replica replica = current.get();
+    ReplicaInfo info = current.info();
+    if (replica != null && info != null && info.leads() && info.lastIndex() == info.commitIndex()) {
+      for (String member : info.members().names()) {
+        if (!member.equals(identity.nodeId())) {
+          replica.announceCommit(member);
+        }
+      }
+    }
+  }
+
+  @Override
+  public void writing() {
+    current.usingDisk(true);
+    observer.writing();
+  }
+
+  @Override
+  public void synced(long nanos) {
+    observer.synced(nanos);
+  }
+
+  @Override
+  public void written() {
+    current.usingDisk(false);
+    observer.written();
+  }
+
+  /** Takes the node out of Raft: a voter whose promises are not on disk would be a danger. */
+  @Override
+  public void logFailed(@Nullable Throwable fault) {
+    LOG.error("the log of this node cannot be written", fault);
+    threads.work(
+        () -> {
+          try {
+            if (keeper.isDiskFull()) {
+              keeper.stopForFullDisk();
+            } else if (FdExhaustion.explains(fault)) {
+              keeper.stopForFileShortage();
+            } else {
+              serving.logFailed(
+                  "its log cannot be written ("
+                      + (fault == null ? "no reason given" : fault.getMessage())
+                      + "; repair its disk");
+              keeper.closeReplica();
+            }
+          } catch (IOException e) {
+            LOG.warn("the replica could not be closed cleanly", e);
+          }
+        });
+  }
+
+  @Override
+  public void cannotApply(long index, Throwable fault) {
+    if (fault instanceof NewerFormatException newer) {
+      stopOutdated(newer.in("entry " + index + " of the log"));
+      return;
+    }
+    LOG.fatal(
+        "entry {} cannot be applied and must not be skipped; this node stops serving",
+        index,
+        fault);
+    serving.stop(
+        Refusal.LOG_FAILED,
+        "entry "
+            + index
+            + " cannot be applied ("
+            + fault.getMessage()
+            + "); this version cannot continue, see the log of the node");
+  }
+
+  /** Takes the node out of service. Its data are intact, and a later version can read them. */
+  private void stopOutdated(NewerFormatException fault) {
+    serving.stop(Refusal.OUTDATED, String.valueOf(fault.getMessage()));
+  }
+
+  /** Drops the entries up to this one, which no snapshot needs. */
+  public void snapshotTaken(long oldest) {
+    Replica replica = current.get();
+    if (replica != null && oldest >= 0) {
+      long began = System.nanoTime();
+      var _ =
+          replica
+              .purge(oldest)
+              .thenAccept(
+                  entries -> {
+                    if (entries > 0) {
+                      observer.compacted(entries, System.nanoTime() - began);
+                    }
+                  });
+    }
+  }
+
+  @Override
+  public CompletableFuture<@Nullable AppliedState> fetchSnapshot(String leader, long firstIndex) {
+    if (firstIndex <= applied.get() + 1) {
+      return CompletableFuture.completedFuture(null); // Ratis asks this of each new member
+    }
+    CompletableFuture<@Nullable AppliedState> fetched = new CompletableFuture<>();
+    serving.installing(true);
+    threads.work(
+        () -> {
+          try {
+            AppliedState view = fetch(leader, firstIndex);
+            fetched.complete(view);
+            // The node applies nothing until the snapshot has replaced its state, which takes a
+            // while.
+            var _ =
+                applied
+                    .reached(view.appliedIndex())
+                    .orTimeout(LOAD_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                    .whenComplete((_, _) -> serving.installing(false));
+          } catch (NewerFormatException fault) {
+            stopOutdated(fault.in("the snapshot of " + leader));
+            fetched.completeExceptionally(fault);
+            serving.installing(false);
+          } catch (IOException | MalformedBytesException | RuntimeException fault) {
+            LOG.warn("no snapshot could be fetched from {}; trying again", leader, fault);
+            fetched.completeExceptionally(fault);
+            serving.installing(false);
+          }
+        });
+    return fetched;
+  }
+
+  private AppliedState fetch(String leader, long firstIndex)
+      throws IOException, MalformedBytesException {
+    UUID clusterId = identity.clusterId();
+    if (clusterId == null || leader.isEmpty()) {
+      throw new IOException("the address of the leader is not known yet");
+    }
+    AppliedState newest = snapshots.newest();
+    if (newest != null && newest.appliedIndex() >= firstIndex - 1) {
+      return newest; // fetched before a restart, or taken since
+    }
+    long began = System.nanoTime();
+    LOG.info("fetching a snapshot from {}: its log begins at entry {}", leader, firstIndex);
+    try (InputStream in =
+        peers.snapshot(leader, new PeerMessage.FetchSnapshot(clusterId, firstIndex - 1))) {
+      AppliedState view = snapshots.adopt(in);
+      observer.installed(System.nanoTime() - began);
+      LOG.info("fetched a snapshot of {} keys, up to entry {}", view.keys(), view.appliedIndex());
+      return view;
+    }
+  }
+}

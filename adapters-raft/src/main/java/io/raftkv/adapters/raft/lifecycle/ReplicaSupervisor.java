@@ -1,0 +1,315 @@
+package io.raftkv.adapters.raft.lifecycle;
+
+import io.raftkv.adapters.raft.gossip.PeerStatusTable;
+import io.raftkv.adapters.raft.gossip.StatusGossip;
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.FdExhaustion;
+import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.log.FlushMark;
+import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.log.VoteLimit;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.network.PeerNetwork;
+import io.raftkv.adapters.raft.options.RaftOptions;
+import io.raftkv.adapters.raft.replica.AppliedIndex;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.adapters.raft.replica.ReplicaNetwork;
+import io.raftkv.adapters.raft.replica.ReplicaOptions;
+import io.raftkv.adapters.raft.replica.ReplicaPorts;
+import io.raftkv.adapters.raft.support.PrivateFolder;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.log.SnapshotStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens the replica and watches over it. The keeper closes the replica while the disk is full, or
+ * while the process can open no more files. It restarts the replica from its files if it has closed
+ * itself, or stands still while its leader goes on. The state in memory stays, and no entry is
+ * applied twice.
+ */
+public final class ReplicaSupervisor {
+  private static final Logger LOG = LogManager.getLogger(ReplicaSupervisor.class);
+  private static final int MIB = 1 << 20;
+
+  /** The least free space. It is enough for writes under way and for what Ratis allocates. */
+  private static final long FREE_BYTES_MIN = 32L * MIB;
+
+  /** The free space at which the node returns: more, so that it does not come and go. */
+  private static final long FREE_BYTES_TO_RETURN = 64L * MIB;
+
+  /** The shortest time between two starts of the replica. */
+  private static final Duration RESTART_INTERVAL = Duration.ofSeconds(30);
+
+  private final LocalIdentity identity;
+  private final ServingState serving;
+  private final CurrentReplica current;
+  private final RaftOptions options;
+  private final SnapshotStore snapshots;
+  private final AppliedIndex applied;
+  private final PeerStatusTable reports;
+  private final VoteLimit limit;
+  private final PeerNetwork network;
+  private @Nullable ReplicaPorts ports; // guarded by this
+  private long openedNanos; // guarded by this
+  private final FollowerStall stagnation = new FollowerStall();
+
+  public ReplicaSupervisor(
+      PeerNetwork network,
+      LocalIdentity identity,
+      ServingState serving,
+      CurrentReplica current,
+      RaftOptions options,
+      SnapshotStore snapshots,
+      AppliedIndex applied,
+      PeerStatusTable reports,
+      VoteLimit limit) {
+    this.network = network;
+    this.identity = identity;
+    this.serving = serving;
+    this.current = current;
+    this.options = options;
+    this.snapshots = snapshots;
+    this.applied = applied;
+    this.reports = reports;
+    this.limit = limit;
+  }
+
+  /** Sets what each replica works with. Must be called once, before any other method. */
+  synchronized void prepare(ReplicaPorts with) {
+    ports = with;
+  }
+
+  /** Opens the replica with the log that is in the folder. */
+  synchronized void resume(StartCheck.Decision.Resume decision) throws IOException {
+    limit.require(decision.required());
+    open(decision.member().clusterId(), decision.members(), decision.end());
+  }
+
+  /** Opens the replica without a log, so that other nodes can reach this one. */
+  synchronized void listen() throws IOException {
+    open(null, Map.of(), LogPosition.NONE);
+  }
+
+  private void open(@Nullable UUID recovered, Map<String, String> members, LogPosition end)
+      throws IOException {
+    ReplicaPorts with = ports;
+    if (with == null) {
+      throw new IllegalStateException("not prepared");
+    }
+    PrivateFolder.create(options.raftFolder()); // Ratis creates it later than the watch needs it
+    Replica replica =
+        Replica.open(
+            new ReplicaOptions(
+                identity.nodeId(),
+                options.raftFolder(),
+                options.heartbeatTimeout(),
+                options.electionTimeout(),
+                options.entryBytesMax(),
+                options.segmentBytes(),
+                end),
+            with,
+            new ReplicaNetwork(
+                identity.address(), options.group(), network.groups(), network.connections()),
+            recovered,
+            members);
+    current.set(replica);
+    openedNanos = System.nanoTime();
+    stagnation.begin(openedNanos);
+    network.listen(); // not before: a node without a replica would refuse to join a cluster
+  }
+
+  /**
+   * Stores the identity of the node and creates its log. The watch has to wait for that, since it
+   * would restart a replica without a log.
+   *
+   * @param members the first members of a new cluster; empty if the node joins an existing one
+   * @return false if the node has become a member in another way meanwhile, and nothing was done
+   * @throws IOException if the disk fails, or the node takes no part in Raft now
+   */
+  synchronized boolean create(Member member, Map<String, String> members) throws IOException {
+    Replica replica = current.get();
+    if (replica == null) {
+      throw new IOException("the node takes no part in Raft now");
+    }
+    Member present = identity.member();
+    if (present != null && !present.pending()) {
+      return false;
+    }
+    identity.store(member);
+    replica.createGroup(member.clusterId(), members);
+    identity.change(Member::withLogCreated);
+    return true;
+  }
+
+  /** Closes the replica, if there is one. Blocks until it is closed. */
+  public synchronized void closeReplica() throws IOException {
+    Replica replica = current.get();
+    current.set(null);
+    if (replica != null) {
+      replica.close();
+    }
+  }
+
+  /**
+   * Checks the replica, and restarts or closes it if necessary. Called every second by one thread;
+   * may block.
+   */
+  public void watch() {
+    try {
+      check();
+    } catch (IOException e) {
+      if (FdExhaustion.explains(e)) {
+        refuseForFileShortage();
+      } else {
+        serving.logFailed("its folders cannot be used: " + e.getMessage() + "; repair that");
+      }
+    }
+  }
+
+  private void check() throws IOException {
+    Member member = identity.member();
+    ServingState.UnavailableReason obstacle = serving.obstacle();
+    if (serving.isClosed() || member == null) {
+      return;
+    }
+    if (obstacle != null) {
+      if (obstacle.refusal() == Refusal.DISK_FULL && usableBytes() > FREE_BYTES_TO_RETURN) {
+        reopen("there is room again");
+      } else if (obstacle.refusal() == Refusal.LOG_STALLED && !FdExhaustion.isNow()) {
+        reopen("files can be opened again");
+      } else {
+        closeReplica(); // a node that does not serve must not lead
+      }
+      return;
+    }
+    if (serving.isDiskStalled()) {
+      stagnation.begin(System.nanoTime()); // a new replica would hang as well
+      return;
+    }
+    if (usableBytes() < FREE_BYTES_MIN) {
+      stopForFullDisk();
+      return;
+    }
+    Replica replica = current.get();
+    if (replica == null || !replica.isOpen()) {
+      reopenIfClosed();
+    } else if (isStuck()) {
+      reopen("it stands still while its leader goes on");
+    }
+  }
+
+  private long usableBytes() throws IOException {
+    Path folder = options.raftFolder();
+    long bytes = folder.toFile().getUsableSpace(); // opens no file; 0 if it fails
+    return bytes > 0 ? bytes : Files.getFileStore(folder).getUsableSpace();
+  }
+
+  /** Takes the node out of service before a write fails because the disk is full. */
+  void stopForFullDisk() throws IOException {
+    serving.stop(
+        Refusal.DISK_FULL,
+        "the disk of "
+            + options.raftFolder()
+            + " has less than "
+            + FREE_BYTES_MIN / MIB
+            + " MiB left; make room, and the node comes back by itself");
+    closeReplica();
+  }
+
+  /** Takes the node out of Raft until files can be opened again. Called when its log has failed. */
+  void stopForFileShortage() throws IOException {
+    refuseForFileShortage();
+    closeReplica();
+  }
+
+  private void refuseForFileShortage() {
+    serving.stop(
+        Refusal.LOG_STALLED,
+        "the process has reached its limit of open files, and cannot write its log; raise the"
+            + " limit (ulimit -n) or close connections, and the node comes back by itself");
+  }
+
+  private synchronized void reopenIfClosed() throws IOException {
+    Replica replica = current.get();
+    if (replica != null && replica.isOpen()) {
+      return; // it was opened meanwhile
+    }
+    if (System.nanoTime() - openedNanos < RESTART_INTERVAL.toNanos()) {
+      return; // it may have been removed: the others will tell
+    }
+    reopen("it has closed itself");
+  }
+
+  /**
+   * Stores how far a candidate's log must reach to get this node's vote, and restarts the replica.
+   * The limit is lifted if the log on disk reaches that far.
+   */
+  synchronized void setVoteLimit(LogPosition required) throws IOException {
+    UUID clusterId = identity.clusterId();
+    if (clusterId != null && !serving.isClosed()) {
+      closeReplica(); // an open replica writes the mark itself
+      FlushMark.storeLimit(options.logFolder(clusterId), required);
+      reopen("the limit on its votes has changed");
+    }
+  }
+
+  /** Opens the replica anew from its files, as after a restart of the process. */
+  private synchronized void reopen(String why) throws IOException {
+    LOG.warn("restarting the replica: {}", why);
+    closeReplica();
+    Member member = identity.member();
+    if (member == null || serving.isClosed()) {
+      return;
+    }
+    switch (new StartCheck(options, identity)
+        .decide(member, member.incarnation(), snapshots.newest())) {
+      case StartCheck.Decision.Resume same -> {
+        resume(same);
+        serveAgain();
+      }
+      case StartCheck.Decision.Refused(String reason) -> {
+        serveAgain();
+        serving.stop(Refusal.LOG_FAILED, reason);
+      }
+      case StartCheck.Decision.Create _, StartCheck.Decision.AwaitAdmission _ ->
+          serving.stop(Refusal.LOG_FAILED, "its log is missing; restart it");
+    }
+  }
+
+  private void serveAgain() {
+    serving.resume(Refusal.DISK_FULL);
+    serving.resume(Refusal.LOG_STALLED);
+  }
+
+  /** Returns whether this follower has long applied nothing while its leader commits more. */
+  private boolean isStuck() {
+    ReplicaInfo info = current.info();
+    long at = applied.get();
+    String leader = info == null ? null : info.leaderId();
+    PeerStatus report = leader == null ? null : reports.recent(leader, StatusGossip.RECENT);
+    boolean behind =
+        report != null && report.commitIndex() > at && serving.refusal() != Refusal.RECOVERING;
+    return stagnation.look(behind, at, System.nanoTime());
+  }
+
+  /** Returns whether the disk has too little room for the log. */
+  boolean isDiskFull() {
+    try {
+      return usableBytes() < FREE_BYTES_MIN;
+    } catch (IOException e) {
+      LOG.warn("the free space of the disk cannot be read", e);
+      return false;
+    }
+  }
+}

@@ -1,0 +1,326 @@
+package io.raftkv.adapters.raft.lifecycle;
+
+import io.raftkv.adapters.raft.log.FlushMark;
+import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.log.LogScan;
+import io.raftkv.adapters.raft.log.VoteFile;
+import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.options.RaftOptions;
+import io.raftkv.adapters.raft.options.StartMode;
+import io.raftkv.domain.hash.AppliedState;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessMode;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides at a start what this node does, from its folders and its settings. It refuses a start,
+ * with the reason, if they do not fit together. Nothing is ever created over existing data.
+ */
+final class StartCheck {
+  private static final Logger LOG = LogManager.getLogger(StartCheck.class);
+
+  private static final String REJOIN_HINT =
+      "; to continue with the data of the other nodes, remove this node from the cluster, move"
+          + " its folders away and start it with raft.join_addr";
+
+  private final RaftOptions options;
+  private final LocalIdentity identity;
+
+  StartCheck(RaftOptions options, LocalIdentity identity) {
+    this.options = options;
+    this.identity = identity;
+  }
+
+  /** The result of the check. */
+  sealed interface Decision {
+    /** The node cannot start. Nothing was changed. */
+    record Refused(String reason) implements Decision {}
+
+    /**
+     * The node opens the log that it has.
+     *
+     * @param tornBytes the number of bytes that were cut off the end of the log
+     * @param end the last entry that the node has, in its log or in a snapshot
+     * @param required the last entry that this node has acknowledged, if its log has lost its end;
+     *     {@link LogPosition#NONE} if nothing is missing
+     * @param members the first members of the cluster if the log does not name them yet; else empty
+     */
+    record Resume(
+        Member member,
+        long tornBytes,
+        LogPosition end,
+        LogPosition required,
+        Map<String, String> members)
+        implements Decision {
+      /** Keeps its own copy of the map. */
+      public Resume {
+        members = Map.copyOf(members);
+      }
+    }
+
+    /** The node creates a log with these members, and takes this identity. */
+    record Create(Member member, Map<String, String> members) implements Decision {
+      /** Keeps its own copy of the map. */
+      public Create {
+        members = Map.copyOf(members);
+      }
+    }
+
+    /** The node waits until a leader admits it. */
+    record AwaitAdmission() implements Decision {}
+  }
+
+  /**
+   * Returns what the node is to do.
+   *
+   * @param known the identity stored in the data folder; null if there is none
+   * @param fresh the incarnation of a new node
+   * @param snapshot the state in the newest snapshot; null if there is none
+   */
+  Decision decide(@Nullable Member known, Incarnation fresh, @Nullable AppliedState snapshot)
+      throws IOException {
+    requireAccess(options.raftFolder());
+    return known == null ? decideForNewNode(fresh, snapshot) : decideForKnownNode(known, snapshot);
+  }
+
+  /** Fails if a folder is closed to this process. Its files would otherwise seem to be lost. */
+  private static void requireAccess(Path folder) throws IOException {
+    try {
+      folder.getFileSystem().provider().checkAccess(folder, AccessMode.READ, AccessMode.WRITE);
+    } catch (NoSuchFileException e) {
+      // The caller decides what a missing folder means.
+    }
+  }
+
+  private Decision decideForKnownNode(Member member, @Nullable AppliedState snapshot)
+      throws IOException {
+    if (!member.nodeId().equals(identity.nodeId())) {
+      return new Decision.Refused(
+          options.memberFile()
+              + " says that the folder belongs to the node "
+              + member.nodeId()
+              + ", not to "
+              + identity.nodeId()
+              + "; start it with raft.node_id="
+              + member.nodeId()
+              + ", or with another storage.data_dir");
+    }
+    if (member.removed()) {
+      return new Decision.Refused(
+          "this node was removed from its cluster, and stays out; to let it join again, move its"
+              + " folders away and start it with raft.join_addr");
+    }
+    Path log = options.logFolder(member.clusterId());
+    requireAccess(log);
+    if (!new VoteFile(log).exists()) {
+      if (!member.pending()) {
+        return new Decision.Refused(
+            "the log of this node is missing in " + log + ", and others rely on it" + REJOIN_HINT);
+      }
+      deleteFolder(options.raftFolder().resolve(member.clusterId().toString()));
+      return options.startMode() instanceof StartMode.Join || member.incarnation().wasAdmitted()
+          ? new Decision.Create(member, Map.of())
+          : new Decision.Create(member, membersOf(options.startMode()));
+    }
+    return checkLog(member, log, snapshot);
+  }
+
+  private Decision checkLog(Member member, Path log, @Nullable AppliedState snapshot)
+      throws IOException {
+    long covered = snapshot == null ? -1 : snapshot.appliedIndex();
+    return switch (new LogScan(log).run()) {
+      case LogScan.Result.Damaged(String what) ->
+          new Decision.Refused(what + "; nothing was changed" + REJOIN_HINT);
+      case LogScan.Result.Sound(long first, long last, long lastTerm) ->
+          first > covered + 1 && last >= first
+              ? entriesMissing(covered + 1, first - 1, log)
+              : resume(member, log, new LogPosition(lastTerm, last), snapshot, null);
+      case LogScan.Result.Torn torn ->
+          torn.first() > covered + 1 && torn.last() >= torn.first()
+              ? entriesMissing(covered + 1, torn.first() - 1, log)
+              : resume(member, log, new LogPosition(torn.lastTerm(), torn.last()), snapshot, torn);
+    };
+  }
+
+  /** Decides for a log that is sound up to its last entry, but may once have had more entries. */
+  private Decision resume(
+      Member member,
+      Path log,
+      LogPosition last,
+      @Nullable AppliedState snapshot,
+      LogScan.Result.@Nullable Torn torn)
+      throws IOException {
+    String objection = new VoteFile(log).objection(last.term());
+    if (objection != null) {
+      return new Decision.Refused(objection + REJOIN_HINT);
+    }
+    LogPosition end =
+        snapshot != null && snapshot.appliedIndex() > last.index()
+            ? new LogPosition(snapshot.appliedTerm(), snapshot.appliedIndex())
+            : last;
+    LogPosition required = FlushMark.missing(log, end);
+    long bytes = torn == null ? 0 : Files.size(torn.file()) - torn.length();
+    if (required.isUnknown()) {
+      LOG.warn(
+          "{} was restored from a copy, which may lack writes that this node has acknowledged."
+              + " The node neither votes nor leads until the other nodes have reported what it"
+              + " lacks",
+          log);
+    } else if (!required.equals(LogPosition.NONE)) {
+      LOG.error(
+          "{} ends with {}, but this node had acknowledged {}: the end of the log is damaged or"
+              + " lost. Until the node has those entries again, it does not lead, and votes only"
+              + " for a node that has them",
+          log,
+          end,
+          required);
+    } else if (torn != null) {
+      LOG.warn("{}: cut off a write that was never acknowledged", torn.file());
+    }
+    if (torn != null) {
+      LogScan.cut(torn);
+    }
+    boolean membersKnown = end.index() >= 0 || member.incarnation().wasAdmitted();
+    return new Decision.Resume(
+        member, bytes, end, required, membersKnown ? Map.of() : firstMembers(options.startMode()));
+  }
+
+  private static Decision entriesMissing(long from, long to, Path log) {
+    return new Decision.Refused(
+        "entries "
+            + from
+            + " to "
+            + to
+            + " are neither in a snapshot nor in "
+            + log
+            + "; nothing was changed"
+            + REJOIN_HINT);
+  }
+
+  private Decision decideForNewNode(Incarnation fresh, @Nullable AppliedState snapshot)
+      throws IOException {
+    List<Path> foreignLogs = foreignLogs();
+    if (!foreignLogs.isEmpty()) {
+      return new Decision.Refused(
+          foreignLogs.getFirst()
+              + " is the log of a node with another data folder: "
+              + options.memberFile()
+              + " is missing; choose another raft.raft_dir, or bring the data folder back");
+    }
+    return switch (options.startMode()) {
+      case StartMode.ExistingDataOnly _ ->
+          new Decision.Refused(
+              "raft.enabled is true, but this node has no data; say how it gets into its"
+                  + " cluster, by raft.initial_cluster, raft.bootstrap or raft.join_addr");
+      case StartMode.Join _ ->
+          snapshot == null
+              ? new Decision.AwaitAdmission()
+              : new Decision.Refused(
+                  "a node that joins gets the data of the cluster, but "
+                      + options.memberFile().toAbsolutePath().getParent()
+                      + " holds other data; choose an empty folder");
+      case StartMode.CreateAlone _ ->
+          new Decision.Create(
+              Member.create(identity.nodeId(), UUID.randomUUID(), fresh),
+              membersOf(options.startMode()));
+      case StartMode.CreateTogether all -> createTogether(all.members(), fresh, snapshot);
+    };
+  }
+
+  private Decision createTogether(
+      Map<String, String> members, Incarnation fresh, @Nullable AppliedState snapshot) {
+    String listed = members.get(identity.nodeId());
+    if (listed == null) {
+      return new Decision.Refused(
+          "raft.initial_cluster does not name this node, "
+              + identity.nodeId()
+              + "; set raft.node_id to a name in that list, or let the node join by raft.join_addr");
+    }
+    if (!listed.equals(identity.address())) {
+      return new Decision.Refused(
+          "raft.initial_cluster says that "
+              + identity.nodeId()
+              + " is at "
+              + listed
+              + ", and raft.raft_addr says "
+              + identity.address()
+              + "; give both the same address");
+    }
+    return new Decision.Create(
+        Member.create(identity.nodeId(), clusterId(members, snapshot), fresh), members);
+  }
+
+  /**
+   * Returns the id of the cluster. It is the same on all nodes with the same list and the same data
+   * of the same store, and on no others.
+   */
+  private UUID clusterId(Map<String, String> members, @Nullable AppliedState snapshot) {
+    String named =
+        options.group()
+            + new TreeMap<>(members)
+            + (snapshot == null
+                ? ""
+                : " from "
+                    + snapshot.appliedIndex()
+                    + snapshot.hash().hex()
+                    + " of "
+                    + snapshot.storeId()
+                    + (snapshot.restored() ? " restored" : ""));
+    return UUID.nameUUIDFromBytes(named.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private Map<String, String> membersOf(StartMode startMode) {
+    return startMode instanceof StartMode.CreateTogether all
+        ? all.members()
+        : Map.of(identity.nodeId(), identity.address());
+  }
+
+  private Map<String, String> firstMembers(StartMode startMode) {
+    return startMode instanceof StartMode.CreateTogether
+            || startMode instanceof StartMode.CreateAlone
+        ? membersOf(startMode)
+        : Map.of();
+  }
+
+  private List<Path> foreignLogs() throws IOException {
+    if (!Files.exists(options.raftFolder())) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(options.raftFolder())) {
+      return entries.filter(Files::isDirectory).filter(StartCheck::isGroupFolder).toList();
+    }
+  }
+
+  private static boolean isGroupFolder(Path folder) {
+    try {
+      return UUID.fromString(folder.getFileName().toString()).toString().length() > 0;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /** Deletes a folder whose log was never finished. No node relies on such a log. */
+  private static void deleteFolder(Path folder) throws IOException {
+    if (Files.exists(folder)) {
+      try (Stream<Path> entries = Files.walk(folder)) {
+        for (Path entry : entries.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(entry);
+        }
+      }
+    }
+  }
+}

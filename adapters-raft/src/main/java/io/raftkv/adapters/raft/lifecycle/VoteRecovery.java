@@ -1,0 +1,143 @@
+package io.raftkv.adapters.raft.lifecycle;
+
+import io.raftkv.adapters.raft.gossip.PeerStatusTable;
+import io.raftkv.adapters.raft.gossip.StatusGossip;
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.log.VoteLimit;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.admin.Leadership;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a node whose log has lost its end may vote and lead again. That is the case when its
+ * log reaches the last entry that it had acknowledged, or when all members answer and none has
+ * more. In the second case the missing entries were never committed, or no member has them any
+ * more. For one thread.
+ *
+ * <p>Source: R. Alagappan and others, "Protocol-Aware Recovery for Consensus-Based Storage" (2018).
+ */
+public final class VoteRecovery {
+  private static final Logger LOG = LogManager.getLogger(VoteRecovery.class);
+
+  private final LocalIdentity identity;
+  private final ServingState serving;
+  private final CurrentReplica current;
+  private final PeerStatusTable reports;
+  private final VoteLimit limit;
+  private final ReplicaSupervisor keeper;
+  private List<String> lastSilent = List.of();
+  private boolean logged;
+
+  public VoteRecovery(
+      LocalIdentity identity,
+      ServingState serving,
+      CurrentReplica current,
+      PeerStatusTable reports,
+      VoteLimit limit,
+      ReplicaSupervisor keeper) {
+    this.identity = identity;
+    this.serving = serving;
+    this.current = current;
+    this.reports = reports;
+    this.limit = limit;
+    this.keeper = keeper;
+  }
+
+  /** Checks the limit, and takes the node out of service if its disk fails. Called every second. */
+  public void watch() {
+    try {
+      check();
+    } catch (IOException e) {
+      serving.logFailed("its folders cannot be used: " + e.getMessage() + "; repair that");
+    }
+  }
+
+  /** Checks the limit once, and lifts it if that is right. Blocks while the replica restarts. */
+  void check() throws IOException {
+    Replica replica = current.get();
+    ReplicaInfo info = current.info();
+    if (!limit.isSet() || replica == null || info == null) {
+      return;
+    }
+    replica.pauseElections();
+    LogPosition end = new LogPosition(info.lastTerm(), info.lastIndex());
+    Set<String> others = info.members().voters();
+    others.remove(identity.nodeId());
+    LogPosition leaderLogEnd = limit.isUnknown() ? findLeaderLogEnd(info, others) : null;
+    if (leaderLogEnd != null) {
+      keeper.setVoteLimit(leaderLogEnd);
+    } else if (!end.isBefore(limit.required())) {
+      keeper.setVoteLimit(limit.required()); // entries not on disk yet are sent again
+    } else {
+      lowerLimitIfPossible(others, end);
+    }
+  }
+
+  /**
+   * Returns the end of the leader's log if a quorum without this node follows that leader; else
+   * null. Such a leader has all committed entries, and has them from other nodes.
+   */
+  private @Nullable LogPosition findLeaderLogEnd(ReplicaInfo info, Set<String> others) {
+    for (String name : others) {
+      PeerStatus leader = reports.recent(name, StatusGossip.RECENT);
+      if (leader != null
+          && leader.role().equals(Leadership.LEADER)
+          && info.members().isQuorum(member -> isInTerm(member, leader.term()))) {
+        return new LogPosition(leader.term(), leader.lastLogIndex());
+      }
+    }
+    return null;
+  }
+
+  private boolean isInTerm(String member, long term) {
+    PeerStatus report =
+        member.equals(identity.nodeId()) ? null : reports.recent(member, StatusGossip.RECENT);
+    return report != null && report.term() == term;
+  }
+
+  /** Lowers the limit to the longest log if all members answer and none of them reaches it. */
+  private void lowerLimitIfPossible(Set<String> others, LogPosition end) throws IOException {
+    LogPosition longest = end;
+    List<String> silent = new ArrayList<>();
+    for (String name : others) {
+      PeerStatus report = reports.recent(name, StatusGossip.RECENT);
+      if (report == null || report.lastLogTerm() < 0) {
+        silent.add(name);
+      } else {
+        longest = longest.orLater(new LogPosition(report.lastLogTerm(), report.lastLogIndex()));
+      }
+    }
+    if (!silent.isEmpty()) {
+      logWaitingOnce(silent);
+    } else if (longest.isBefore(limit.required())) {
+      LOG.warn("no member has more than {}; the cluster continues from there", longest);
+      keeper.setVoteLimit(longest);
+    }
+  }
+
+  /** Logs once which members this node waits for, after they have been silent for a second. */
+  private void logWaitingOnce(List<String> silent) {
+    if (!silent.equals(lastSilent)) {
+      lastSilent = silent;
+      logged = false;
+    } else if (!logged) {
+      logged = true;
+      LOG.warn(
+          "this node cannot help to elect a leader that may lack acknowledged writes; it waits for"
+              + " {}, or for a leader that the others elect. If they are lost for good, see raftkv"
+              + " recover",
+          String.join(", ", silent));
+    }
+  }
+}

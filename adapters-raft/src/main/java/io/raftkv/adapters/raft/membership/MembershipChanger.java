@@ -1,0 +1,382 @@
+package io.raftkv.adapters.raft.membership;
+
+import io.raftkv.adapters.raft.gossip.PeerStatusTable;
+import io.raftkv.adapters.raft.gossip.StatusGossip;
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.replica.AdminResult;
+import io.raftkv.adapters.raft.replica.Members;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.ReentrantLock;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the members and the leader of the cluster, one change at a time. Only the leader can do
+ * this. All methods block, with deadlines.
+ */
+public final class MembershipChanger {
+  /** The code of the refusal of a change while another one is under way. */
+  static final String CHANGE_IN_PROGRESS = "change_in_progress";
+
+  private static final Logger LOG = LogManager.getLogger(MembershipChanger.class);
+  private static final Duration PREPARE_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
+
+  private final String group;
+  private final LocalIdentity identity;
+  private final CurrentReplica current;
+  private final PeerCalls peers;
+  private final PeerStatusTable reports;
+  private final StatusGossip exchange;
+  private final ReentrantLock changing = new ReentrantLock();
+
+  public MembershipChanger(
+      String group,
+      LocalIdentity identity,
+      CurrentReplica current,
+      PeerCalls peers,
+      PeerStatusTable reports,
+      StatusGossip exchange) {
+    this.group = group;
+    this.identity = identity;
+    this.current = current;
+    this.peers = peers;
+    this.reports = reports;
+    this.exchange = exchange;
+  }
+
+  /**
+   * Makes the change. Returns null if the caller must ask the leader again, because this node does
+   * not lead, or does not yet.
+   */
+  public @Nullable ChangeReply make(PeerMessage.ChangeKind kind, String nodeId, String address) {
+    if (!changing.tryLock()) {
+      return new ChangeReply.Refused(
+          CHANGE_IN_PROGRESS,
+          "another change of the cluster is under way; retry when it has ended");
+    }
+    try {
+      ReplicaInfo info = current.info();
+      Replica replica = current.get();
+      if (info == null || replica == null || !info.leads() || !info.leaderReady()) {
+        return null;
+      }
+      return switch (kind) {
+        case JOIN -> join(replica, info.members(), nodeId, address);
+        case REMOVE -> remove(replica, info.members(), nodeId);
+        case TRANSFER -> transfer(replica, info.members(), nodeId);
+        case STEP_DOWN -> stepDown(replica, info.members());
+      };
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  private @Nullable ChangeReply join(
+      Replica replica, Members members, String nodeId, String address) {
+    String known = members.address(nodeId);
+    if (known == null) {
+      return admit(replica, members, nodeId, address);
+    }
+    if (!known.equals(address)) {
+      return hasMoved(nodeId, known, address)
+          ? updateAddress(replica, members, nodeId, address)
+          : new ChangeReply.Refused(
+              "node_id_taken",
+              nodeId
+                  + " is a member already, at "
+                  + known
+                  + "; give the new node another raft.node_id, or remove that one first");
+    }
+    return hasLostItsData(nodeId, address)
+        ? replace(replica, members, nodeId, address)
+        : new ChangeReply.Done(nodeId);
+  }
+
+  /**
+   * Returns whether the member itself, with its data, now runs at the new address, and no longer at
+   * the known one. A copy of its folder, or another node with its name, is not the member.
+   */
+  private boolean hasMoved(String nodeId, String known, String address) {
+    if (nodeId.equals(identity.nodeId())) {
+      return address.equals(identity.address());
+    }
+    PeerStatus before = exchange.ask(nodeId, known).join();
+    Member member = identity.member();
+    if (member == null || (before != null && before.nodeId().equals(nodeId))) {
+      return false;
+    }
+    Member.Peer peer = member.peers().get(nodeId);
+    PeerStatus now = exchange.askWhenReady(nodeId, address, PREPARE_TIMEOUT).join();
+    return now != null
+        && peer != null
+        && now.nodeId().equals(nodeId)
+        && now.incarnation().equals(peer.incarnation())
+        && member.clusterId().equals(now.clusterId());
+  }
+
+  private @Nullable ChangeReply updateAddress(
+      Replica replica, Members members, String nodeId, String address) {
+    ChangeReply refusal = refusalIfAddressTaken(members, address);
+    if (refusal != null) {
+      return refusal;
+    }
+    Map<String, String> next = new HashMap<>(members.addresses());
+    String before = next.put(nodeId, address);
+    ChangeReply reply = change(replica, members, next, nodeId);
+    if (reply instanceof ChangeReply.Done) {
+      LOG.info(
+          "{} has moved from {} to {}; the cluster uses its new address", nodeId, before, address);
+    }
+    return reply;
+  }
+
+  private static @Nullable ChangeReply refusalIfAddressTaken(Members members, String address) {
+    for (Map.Entry<String, String> member : members.addresses().entrySet()) {
+      if (member.getValue().equals(address)) {
+        return new ChangeReply.Refused(
+            "address_taken",
+            address + " is the address of " + member.getKey() + "; remove that one first");
+      }
+    }
+    return null;
+  }
+
+  private @Nullable ChangeReply admit(
+      Replica replica, Members members, String nodeId, String address) {
+    ChangeReply taken = refusalIfAddressTaken(members, address);
+    if (taken != null) {
+      return taken;
+    }
+    exchange.setJoining(nodeId, true);
+    try {
+      ChangeReply refusal = prepare(members, nodeId, address);
+      return refusal == null ? add(replica, members, nodeId, address) : refusal;
+    } finally {
+      exchange.setJoining(nodeId, false);
+    }
+  }
+
+  private @Nullable ChangeReply add(
+      Replica replica, Members members, String nodeId, String address) {
+    Map<String, String> next = new HashMap<>(members.addresses());
+    next.put(nodeId, address);
+    ChangeReply reply = change(replica, members, next, nodeId);
+    if (reply instanceof ChangeReply.Done) {
+      LOG.info(
+          "{} at {} is now a member{}", nodeId, address, group.isEmpty() ? "" : " of " + group);
+    }
+    return reply;
+  }
+
+  /** Returns whether the member has no data, and waits to be admitted to a cluster. */
+  private boolean hasLostItsData(String nodeId, String address) {
+    PeerStatus report = exchange.askWhenReady(nodeId, address, PREPARE_TIMEOUT).join();
+    return report != null && report.nodeId().equals(nodeId) && report.clusterId() == null;
+  }
+
+  /**
+   * Removes the member and admits it again as a new one. Its votes and the entries that it had
+   * acknowledged were lost with its data, so it must not count as the old member.
+   */
+  private @Nullable ChangeReply replace(
+      Replica replica, Members members, String nodeId, String address) {
+    Set<String> reachable = reachable(members);
+    reachable.remove(nodeId);
+    ChangeReply removed = takeOutMember(replica, members, nodeId, reachable);
+    ReplicaInfo info = current.info();
+    if (!(removed instanceof ChangeReply.Done) || info == null) {
+      return removed;
+    }
+    if (group.isEmpty()) {
+      LOG.warn("{} has lost its data; it was removed, and joins again as a new member", nodeId);
+    } else {
+      LOG.warn("{} was removed from {}: it has lost its data, and joins again", nodeId, group);
+    }
+    return admit(replica, info.members(), nodeId, address);
+  }
+
+  /** Asks the node to get ready to join. Returns the refusal, or null if the node is ready. */
+  private @Nullable ChangeReply prepare(Members members, String nodeId, String address) {
+    UUID clusterId = identity.clusterId();
+    if (clusterId == null) {
+      return new ChangeReply.Unavailable(Refusal.RECOVERING);
+    }
+    try {
+      PeerMessage answer =
+          peers
+              .callWhenReady(
+                  address,
+                  new PeerMessage.Prepare(
+                      clusterId,
+                      nodeId,
+                      members.index(),
+                      identity.newestFormat(current.members().voters())),
+                  PREPARE_TIMEOUT)
+              .join();
+      if (answer instanceof PeerMessage.Prepared(String reason)) {
+        return reason.isEmpty()
+            ? null
+            : new ChangeReply.Refused("cannot_join", "the node at " + address + " says: " + reason);
+      }
+      return new ChangeReply.Refused("cannot_join", "no RaftKV node answers at " + address);
+    } catch (CompletionException e) {
+      Throwable why = e.getCause() == null ? e : e.getCause();
+      return new ChangeReply.Refused(
+          "unreachable",
+          why.getMessage() + "; start it with raft.join_addr, reachable from the leader");
+    }
+  }
+
+  private @Nullable ChangeReply change(
+      Replica replica, Members members, Map<String, String> next, String nodeId) {
+    return switch (replica.change(members, next).join()) {
+      case AdminResult.Done _ -> new ChangeReply.Done(nodeId);
+      case AdminResult.NotLeader _ ->
+          new ChangeReply.Unknown("leadership was lost while the change was under way");
+      case AdminResult.Failed(String reason) -> {
+        ReplicaInfo info = current.info();
+        yield info != null && info.members().addresses().equals(members.addresses())
+            ? new ChangeReply.Refused("not_changed", reason)
+            : new ChangeReply.Unknown(reason);
+      }
+    };
+  }
+
+  private @Nullable ChangeReply remove(Replica replica, Members members, String nodeId) {
+    if (!members.contains(nodeId)) {
+      return new ChangeReply.NotMember(nodeId, members.names());
+    }
+    if (members.addresses().size() == 1) {
+      return new ChangeReply.Refused(
+          "last_member", nodeId + " is the only member, and holds all data");
+    }
+    if (nodeId.equals(identity.nodeId())) {
+      ChangeReply refusal = refusalIfQuorumLost(members, nodeId, reachable(members));
+      ChangeReply handed = refusal == null ? stepDown(replica, members) : refusal;
+      return handed instanceof ChangeReply.Done
+          ? null // the next leader removes this node
+          : handed;
+    }
+    ChangeReply reply = takeOutMember(replica, members, nodeId, reachable(members));
+    if (reply instanceof ChangeReply.Done) {
+      LOG.info("{} was removed from {}", nodeId, group.isEmpty() ? "the cluster" : group);
+      tellToLeave(nodeId, members.address(nodeId));
+    }
+    return reply;
+  }
+
+  private @Nullable ChangeReply takeOutMember(
+      Replica replica, Members members, String nodeId, Set<String> reachable) {
+    ChangeReply refusal = refusalIfQuorumLost(members, nodeId, reachable);
+    if (refusal != null) {
+      return refusal;
+    }
+    Map<String, String> next = new HashMap<>(members.addresses());
+    next.remove(nodeId);
+    return change(replica, members, next, nodeId);
+  }
+
+  /**
+   * Returns a refusal if the members that answer are no majority before the removal or after it.
+   * Else returns null.
+   */
+  private static @Nullable ChangeReply refusalIfQuorumLost(
+      Members members, String nodeId, Set<String> reachable) {
+    Map<String, String> next = new HashMap<>(members.addresses());
+    next.remove(nodeId);
+    Members rest = new Members(next, Map.of(), members.index());
+    if (!members.isQuorum(reachable::contains) || !rest.isQuorum(reachable::contains)) {
+      return new ChangeReply.Refused(
+          "would_lose_quorum",
+          "of the members "
+              + members.names()
+              + " only "
+              + reachable.stream().sorted().toList()
+              + " answer, and without "
+              + nodeId
+              + " they would be no majority; bring the others back first");
+    }
+    return null;
+  }
+
+  /** Tells the node that it was removed. If this fails, it learns that from the reports. */
+  private void tellToLeave(String nodeId, @Nullable String address) {
+    UUID clusterId = identity.clusterId();
+    if (clusterId != null && address != null) {
+      var _ =
+          peers.call(address, new PeerMessage.Leave(clusterId, nodeId), PeerCalls.SHORT_TIMEOUT);
+    }
+  }
+
+  /** Returns the members that answer and can serve, and this node. */
+  private Set<String> reachable(Members members) {
+    Set<String> reachable = new HashSet<>(Set.of(identity.nodeId()));
+    Map<String, CompletableFuture<@Nullable PeerStatus>> answers = new HashMap<>();
+    members
+        .addresses()
+        .forEach(
+            (name, address) -> {
+              if (!name.equals(identity.nodeId())) {
+                answers.put(name, exchange.ask(name, address));
+              }
+            });
+    answers.forEach(
+        (name, answer) -> {
+          PeerStatus report = answer.join();
+          if (report != null && report.obstacle().isEmpty()) {
+            reachable.add(name);
+          }
+        });
+    return reachable;
+  }
+
+  private @Nullable ChangeReply transfer(Replica replica, Members members, String nodeId) {
+    if (!members.contains(nodeId)) {
+      return new ChangeReply.NotMember(nodeId, members.names());
+    }
+    if (nodeId.equals(identity.nodeId())) {
+      return new ChangeReply.Done(nodeId);
+    }
+    return switch (replica.transfer(nodeId, TRANSFER_TIMEOUT).join()) {
+      case AdminResult.Done _ -> new ChangeReply.Done(nodeId);
+      case AdminResult.NotLeader _ -> null;
+      case AdminResult.Failed(String reason) ->
+          new ChangeReply.Refused(
+              "not_transferred", nodeId + " did not become the leader: " + reason);
+    };
+  }
+
+  private @Nullable ChangeReply stepDown(Replica replica, Members members) {
+    List<PeerStatus> others =
+        members.names().stream()
+            .filter(name -> !name.equals(identity.nodeId()))
+            .map(name -> reports.recent(name, StatusGossip.RECENT))
+            .filter(Objects::nonNull)
+            .toList();
+    String best = TransferTarget.among(others);
+    return best == null
+        ? new ChangeReply.Refused(
+            "no_successor", "no other member that could lead answers; bring one back first")
+        : transfer(replica, members, best);
+  }
+}

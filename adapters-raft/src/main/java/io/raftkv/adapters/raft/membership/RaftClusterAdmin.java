@@ -1,0 +1,234 @@
+package io.raftkv.adapters.raft.membership;
+
+import io.raftkv.adapters.raft.gossip.PeerStatusTable;
+import io.raftkv.adapters.raft.gossip.StatusGossip;
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.ElectionHistory;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.message.AdvertisedAddresses;
+import io.raftkv.adapters.raft.message.PeerMessage.ChangeKind;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.network.PeerNetwork;
+import io.raftkv.adapters.raft.replica.AppliedIndex;
+import io.raftkv.adapters.raft.replica.Members;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.Election;
+import io.raftkv.application.api.admin.Cluster.JoinRequest;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.port.log.SnapshotStore;
+import io.raftkv.domain.hash.AppliedState;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster as its operators see it. Each change is sent to the leader. */
+public final class RaftClusterAdmin implements Cluster {
+  private final PeerNetwork network;
+  private final LocalIdentity identity;
+  private final CurrentReplica current;
+  private final PeerStatusTable reports;
+  private final StatusGossip exchange;
+  private final MembershipClient changes;
+  private final ElectionHistory elections;
+  private final SnapshotStore snapshots;
+  private final AppliedIndex applied;
+
+  public RaftClusterAdmin(
+      PeerNetwork network,
+      LocalIdentity identity,
+      CurrentReplica current,
+      PeerStatusTable reports,
+      StatusGossip exchange,
+      MembershipClient changes,
+      ElectionHistory elections,
+      SnapshotStore snapshots,
+      AppliedIndex applied) {
+    this.network = network;
+    this.identity = identity;
+    this.current = current;
+    this.reports = reports;
+    this.exchange = exchange;
+    this.changes = changes;
+    this.elections = elections;
+    this.snapshots = snapshots;
+    this.applied = applied;
+  }
+
+  @Override
+  public @Nullable UUID id() {
+    return identity.clusterId();
+  }
+
+  @Override
+  public Leadership leadership() {
+    ReplicaInfo info = current.info();
+    if (info == null) {
+      return new Leadership(
+          identity.nodeId(),
+          Leadership.FOLLOWER,
+          null,
+          null,
+          null,
+          null,
+          0,
+          0,
+          applied.get(),
+          0,
+          0,
+          0,
+          0,
+          elections.changes(),
+          0,
+          0);
+    }
+    Replica replica = current.get();
+    String leader = info.leaderId();
+    AdvertisedAddresses clients = leader == null ? AdvertisedAddresses.NONE : clients(leader);
+    return new Leadership(
+        identity.nodeId(),
+        info.role(),
+        leader,
+        leader == null ? null : info.members().address(leader),
+        emptyToNull(clients.http()),
+        emptyToNull(clients.grpc()),
+        info.term(),
+        Math.max(0, info.commitIndex()),
+        applied.get(),
+        Math.max(0, info.lastIndex()),
+        info.lastTerm(),
+        snapshotIndex(),
+        Math.max(0, info.members().addresses().size() - 1),
+        elections.changes(),
+        leader == null ? 0 : elections.leaderMillis(),
+        replica == null ? 0 : replica.contactMillis());
+  }
+
+  private AdvertisedAddresses clients(String nodeId) {
+    if (nodeId.equals(identity.nodeId())) {
+      return network.clients();
+    }
+    PeerStatus report = reports.last(nodeId);
+    return report == null ? AdvertisedAddresses.NONE : report.clients();
+  }
+
+  /** Returns the last entry that the newest snapshot covers; 0 if there is no snapshot. */
+  private long snapshotIndex() {
+    AppliedState newest = snapshots.newest();
+    return newest == null ? 0 : newest.appliedIndex();
+  }
+
+  /** Returns the addresses of a node's APIs besides HTTP, by name. */
+  private static Map<String, String> apis(AdvertisedAddresses clients) {
+    Map<String, String> all = new HashMap<>(clients.others());
+    if (!clients.grpc().isEmpty()) {
+      all.put("grpc", clients.grpc());
+    }
+    return all;
+  }
+
+  private static @Nullable String emptyToNull(String text) {
+    return text.isEmpty() ? null : text;
+  }
+
+  @Override
+  public List<Election> elections() {
+    return elections.all();
+  }
+
+  @Override
+  public CompletableFuture<List<Member>> members() {
+    Members members = current.members();
+    List<CompletableFuture<@Nullable PeerStatus>> answers = new ArrayList<>();
+    members
+        .addresses()
+        .forEach(
+            (name, address) ->
+                answers.add(
+                    name.equals(identity.nodeId())
+                        ? CompletableFuture.completedFuture(exchange.ownReport())
+                        : exchange.ask(name, address)));
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+        .thenApply(
+            _ -> {
+              List<@Nullable PeerStatus> answered = new ArrayList<>();
+              answers.forEach(answer -> answered.add(answer.join()));
+              return toMembers(members, answered);
+            });
+  }
+
+  @Override
+  public List<Member> lastReported() {
+    Members members = current.members();
+    List<@Nullable PeerStatus> own = new ArrayList<>();
+    for (String name : members.names()) {
+      own.add(name.equals(identity.nodeId()) ? exchange.ownReport() : null);
+    }
+    return toMembers(members, own);
+  }
+
+  /**
+   * Returns the members in their order.
+   *
+   * @param answered the answer of each member; null if it gave none, so that its last report counts
+   */
+  private List<Member> toMembers(Members members, List<@Nullable PeerStatus> answered) {
+    long committed = 0;
+    for (PeerStatus report : answered) {
+      committed = report == null ? committed : Math.max(committed, report.commitIndex());
+    }
+    List<Member> listed = new ArrayList<>();
+    for (int i = 0; i < answered.size(); i++) {
+      String name = members.names().get(i);
+      String address = String.valueOf(members.address(name));
+      // A node that takes no part in Raft may send reports although it cannot be asked.
+      PeerStatus report =
+          answered.get(i) == null ? reports.recent(name, StatusGossip.RECENT) : answered.get(i);
+      PeerStatus last = report == null ? reports.last(name) : report;
+      long match = last == null ? 0 : Math.max(0, last.lastLogIndex());
+      long at = last == null ? 0 : last.appliedIndex();
+      listed.add(
+          new Member(
+              name,
+              address,
+              true,
+              report == null ? Member.UNREACHABLE : report.role(),
+              last == null ? null : emptyToNull(last.clients().http()),
+              last == null ? null : last.release().version(),
+              match,
+              at,
+              Math.max(0, committed - at),
+              report == null ? Member.UNREACHABLE : emptyToNull(report.obstacle()),
+              report == null ? null : report.condition(),
+              last == null ? Map.of() : apis(last.clients())));
+    }
+    return listed;
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
+    return changes.change(ChangeKind.JOIN, newcomer.nodeId(), newcomer.address());
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> remove(String nodeId) {
+    return changes.change(ChangeKind.REMOVE, nodeId, "");
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> stepDown() {
+    return changes.change(ChangeKind.STEP_DOWN, "", "");
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> transfer(String nodeId) {
+    return changes.change(ChangeKind.TRANSFER, nodeId, "");
+  }
+}

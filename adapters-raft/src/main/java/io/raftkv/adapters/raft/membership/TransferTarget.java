@@ -1,0 +1,41 @@
+package io.raftkv.adapters.raft.membership;
+
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.application.api.admin.NodeCondition;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The choice of the node that takes over from a leader. A process that has just started executes
+ * its code slowly, because the JVM has not compiled it yet. So the node that has run for longest is
+ * preferred, as long as its log is nearly complete.
+ */
+final class TransferTarget {
+  /** The time after which the JVM has compiled what a leader needs most. */
+  private static final Duration WARM = Duration.ofMinutes(1);
+
+  /** The number of entries by which a log may be shorter than the longest one. */
+  private static final long BEHIND_MAX = 1_000;
+
+  private TransferTarget() {}
+
+  /** Returns the name of the best node; null if none of them can lead. */
+  static @Nullable String among(List<PeerStatus> reports) {
+    List<PeerStatus> able = reports.stream().filter(report -> report.obstacle().isEmpty()).toList();
+    long longest = able.stream().mapToLong(PeerStatus::lastLogIndex).max().orElse(0);
+    return able.stream()
+        .filter(report -> report.lastLogIndex() >= longest - BEHIND_MAX)
+        .max(
+            Comparator.comparingLong(TransferTarget::warmMillis)
+                .thenComparingLong(PeerStatus::lastLogIndex))
+        .map(PeerStatus::nodeId)
+        .orElse(null);
+  }
+
+  private static long warmMillis(PeerStatus report) {
+    NodeCondition condition = report.condition();
+    return condition == null ? 0 : Math.min(condition.uptimeMillis(), WARM.toMillis());
+  }
+}

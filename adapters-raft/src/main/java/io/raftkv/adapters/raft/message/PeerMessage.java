@@ -1,0 +1,172 @@
+package io.raftkv.adapters.raft.message;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.log.LeaseRenewer;
+import io.raftkv.application.trace.RequestTrace;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The messages between nodes. A message is encoded as a version byte, a tag, and its fields in
+ * their order. Text is a length u32 and UTF-8; a list is a count u32 and its elements; a UUID is 16
+ * bytes. A reader allocates no more than the remaining bytes justify.
+ *
+ * <p>Nodes of two versions understand each other during an upgrade. A report has a length u32
+ * before it, and a reader skips the fields that a later version has added at its end. A new kind of
+ * message gets its own tag, and is sent only to nodes that know it.
+ */
+public sealed interface PeerMessage {
+  /** A message about the log. */
+  sealed interface LogMessage extends PeerMessage {}
+
+  /** A message about nodes and their data. */
+  sealed interface NodeMessage extends PeerMessage {}
+
+  /**
+   * Asks the leader to append an encoded batch.
+   *
+   * @param traces the traces of the requests in the batch, for the leader's log
+   */
+  record Forward(UUID clusterId, List<RequestTrace> traces, Bytes batch) implements LogMessage {
+    /** Keeps its own copy of the list. */
+    public Forward {
+      traces = List.copyOf(traces);
+    }
+  }
+
+  /** Says that the batch was applied at the index. The outcomes are encoded. */
+  record ForwardApplied(long index, Bytes outcomes) implements LogMessage {}
+
+  /** Says that the batch was not accepted and will never be applied. */
+  record Refused(Refusal why) implements LogMessage {}
+
+  /** Says that the batch may or may not be applied. */
+  record Unknown(String reason) implements LogMessage {}
+
+  /** Says that the receiver does not lead, and that the batch will never be applied. */
+  record NotLeader() implements LogMessage {}
+
+  /**
+   * Asks the leader for an index that covers all writes acknowledged before this question.
+   *
+   * @param term the sender's term; if it is the leader's term, the sender has seen no later one
+   * @param appliedIndex the last entry that the sender has applied; if later ones are needed, the
+   *     leader sends them at once
+   */
+  record ReadIndex(UUID clusterId, String nodeId, long term, long appliedIndex)
+      implements LogMessage {}
+
+  /** Says which index the reader has to wait for. */
+  record ReadAt(long index) implements LogMessage {}
+
+  /** Asks for the current term of the receiver. */
+  record TermRequest(UUID clusterId) implements LogMessage {}
+
+  /** Says the current term; -1 in a node that is no member. */
+  record Term(long term) implements LogMessage {}
+
+  /** Asks the leader to renew leases, and for the remaining times of others. */
+  record LeaseRequest(UUID clusterId, LeaseRenewer.Request question) implements LogMessage {}
+
+  /** Says how long the leases still live, as {@link LeaseRenewer.Response.Remaining} does. */
+  record LeasesRemain(List<Long> millis) implements LogMessage {
+    /** Keeps its own copy of the list. */
+    public LeasesRemain {
+      millis = List.copyOf(millis);
+    }
+  }
+
+  /** Says that the callers must be judged again, by a newer directory. Nothing was renewed. */
+  record AccessChanged() implements LogMessage {}
+
+  /** Reports on the sender, and asks for the receiver's report. */
+  record Report(PeerStatus report) implements NodeMessage {}
+
+  /**
+   * Answers with the receiver's report.
+   *
+   * @param objection why the receiver does not accept the sender as the node that it claims to be;
+   *     empty if it does
+   */
+  record ReportReply(PeerStatus report, String objection) implements NodeMessage {}
+
+  /**
+   * Asks a node that wants to join to create a log for this cluster.
+   *
+   * @param configurationIndex the log entry that names the present members
+   * @param format the newest batch format that may be in the log
+   */
+  record Prepare(UUID clusterId, String nodeId, long configurationIndex, int format)
+      implements NodeMessage {}
+
+  /** Says that the node is ready to join; or why it cannot join, if the reason is not empty. */
+  record Prepared(String reason) implements NodeMessage {}
+
+  /** Asks the leader for a change: join, remove, step down or transfer. */
+  record Change(UUID clusterId, ChangeKind kind, String nodeId, String address)
+      implements NodeMessage {}
+
+  /** The kind of a change. */
+  enum ChangeKind {
+    /** A node becomes a member. */
+    JOIN,
+    /** A member leaves. */
+    REMOVE,
+    /** The leader transfers the leadership to a member of its choice. */
+    STEP_DOWN,
+    /** The leader transfers the leadership to the named member. */
+    TRANSFER
+  }
+
+  /** Says what became of the change. */
+  record Changed(ChangeReply reply) implements NodeMessage {}
+
+  /** Tells a node that it is no longer a member. */
+  record Leave(UUID clusterId, String nodeId) implements NodeMessage {}
+
+  /** Confirms a message that needs no answer. */
+  record Ack() implements NodeMessage {}
+
+  /**
+   * Asks for the newest snapshot, as a stream.
+   *
+   * @param leastIndex the entry that the snapshot must cover
+   */
+  record FetchSnapshot(UUID clusterId, long leastIndex) implements NodeMessage {}
+
+  /** Asks about a shard that only other nodes have. The question is encoded. */
+  record ShardCall(Bytes question) implements NodeMessage {}
+
+  /** Answers a question about a shard. The answer is encoded. */
+  record ShardReply(Bytes answer) implements NodeMessage {}
+
+  /** Returns the encoded message, in a new array. */
+  default byte[] toBytes() {
+    return PeerMessageWriter.write(this);
+  }
+
+  /**
+   * Decodes a message.
+   *
+   * @throws MalformedBytesException if this version knows no such message
+   */
+  static PeerMessage of(byte[] bytes) throws MalformedBytesException {
+    return PeerMessageReader.read(bytes);
+  }
+
+  /** Bytes that nobody changes. */
+  record Bytes(ByteBuffer buffer) {
+    /** Creates a read-only view of the buffer. */
+    public Bytes {
+      buffer = buffer.asReadOnlyBuffer();
+    }
+
+    @Override
+    public ByteBuffer buffer() {
+      return buffer.duplicate();
+    }
+  }
+}

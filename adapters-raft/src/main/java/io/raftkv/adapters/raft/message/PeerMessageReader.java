@@ -1,0 +1,275 @@
+package io.raftkv.adapters.raft.message;
+
+import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Alarm;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.log.LeaseRenewer;
+import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.application.trace.TraceParent;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes messages. Any bytes are safe to read. */
+final class PeerMessageReader {
+  private static final int SAMPLE_BYTES = 3 * Long.BYTES;
+
+  /** The smallest trace: the length of its id, one letter, and three numbers. */
+  private static final int TRACE_BYTES_LEAST = Integer.BYTES + 1 + 3 * Long.BYTES;
+
+  /** The smallest alarm: the lengths of two texts, and a time. */
+  private static final int ALARM_BYTES_LEAST = 2 * Integer.BYTES + Long.BYTES;
+
+  private final ByteBuffer in;
+
+  private PeerMessageReader(ByteBuffer in) {
+    this.in = in;
+  }
+
+  static PeerMessage read(byte[] bytes) throws MalformedBytesException {
+    PeerMessageReader reader = new PeerMessageReader(ByteBuffer.wrap(bytes));
+    try {
+      int version = reader.in.get() & 0xFF;
+      if (version > PeerMessageWriter.VERSION) {
+        throw new NewerFormatException("a peer's message", version, PeerMessageWriter.VERSION);
+      }
+      if (version != PeerMessageWriter.VERSION) {
+        throw new MalformedBytesException("no peer's message has version " + version);
+      }
+      PeerMessage message = reader.message(reader.in.get());
+      if (reader.in.hasRemaining()) {
+        throw new MalformedBytesException(reader.in.remaining() + " bytes after a message");
+      }
+      return message;
+    } catch (BufferUnderflowException e) {
+      throw new MalformedBytesException("an early end of a peer's message");
+    } catch (IllegalArgumentException e) {
+      throw new MalformedBytesException("no peer's message: " + e.getMessage());
+    }
+  }
+
+  private PeerMessage message(int tag) throws MalformedBytesException {
+    return switch (tag) {
+      case PeerMessageWriter.FORWARD -> new PeerMessage.Forward(uuid(), List.of(), rest());
+      case PeerMessageWriter.FORWARD_FOLLOWED -> new PeerMessage.Forward(uuid(), traces(), rest());
+      case PeerMessageWriter.FORWARD_APPLIED ->
+          new PeerMessage.ForwardApplied(in.getLong(), rest());
+      case PeerMessageWriter.REFUSED -> new PeerMessage.Refused(refusal());
+      case PeerMessageWriter.UNKNOWN -> new PeerMessage.Unknown(text());
+      case PeerMessageWriter.NOT_LEADER -> new PeerMessage.NotLeader();
+      case PeerMessageWriter.READ_INDEX ->
+          new PeerMessage.ReadIndex(uuid(), text(), in.getLong(), in.getLong());
+      case PeerMessageWriter.READ_AT -> new PeerMessage.ReadAt(in.getLong());
+      case PeerMessageWriter.ASK_TERM -> new PeerMessage.TermRequest(uuid());
+      case PeerMessageWriter.TERM -> new PeerMessage.Term(in.getLong());
+      case PeerMessageWriter.REPORT -> new PeerMessage.Report(report());
+      case PeerMessageWriter.REPORT_REPLY -> new PeerMessage.ReportReply(report(), text());
+      case PeerMessageWriter.PREPARE ->
+          new PeerMessage.Prepare(uuid(), text(), in.getLong(), in.getInt());
+      case PeerMessageWriter.PREPARED -> new PeerMessage.Prepared(text());
+      case PeerMessageWriter.CHANGE ->
+          new PeerMessage.Change(uuid(), PeerMessage.ChangeKind.valueOf(text()), text(), text());
+      case PeerMessageWriter.CHANGED -> new PeerMessage.Changed(change(in.get()));
+      case PeerMessageWriter.LEAVE -> new PeerMessage.Leave(uuid(), text());
+      case PeerMessageWriter.HEARD -> new PeerMessage.Ack();
+      case PeerMessageWriter.VISIT -> new PeerMessage.ShardCall(rest());
+      case PeerMessageWriter.VISITED -> new PeerMessage.ShardReply(rest());
+      case PeerMessageWriter.FETCH_SNAPSHOT -> new PeerMessage.FetchSnapshot(uuid(), in.getLong());
+      case PeerMessageWriter.ASK_LEASES ->
+          new PeerMessage.LeaseRequest(
+              uuid(), new LeaseRenewer.Request(in.getLong(), numbers(), numbers()));
+      case PeerMessageWriter.LEASES_REMAIN -> new PeerMessage.LeasesRemain(numbers());
+      case PeerMessageWriter.ACCESS_CHANGED -> new PeerMessage.AccessChanged();
+      default -> throw new MalformedBytesException("unknown message " + tag);
+    };
+  }
+
+  private ChangeReply change(int tag) throws MalformedBytesException {
+    return switch (tag) {
+      case PeerMessageWriter.CHANGE_DONE -> new ChangeReply.Done(text());
+      case PeerMessageWriter.CHANGE_NOT_MEMBER -> new ChangeReply.NotMember(text(), texts());
+      case PeerMessageWriter.CHANGE_REFUSED -> new ChangeReply.Refused(text(), text());
+      case PeerMessageWriter.CHANGE_UNAVAILABLE -> new ChangeReply.Unavailable(refusal());
+      case PeerMessageWriter.CHANGE_UNKNOWN -> new ChangeReply.Unknown(text());
+      default -> throw new MalformedBytesException("unknown outcome of a change " + tag);
+    };
+  }
+
+  /**
+   * Returns the reason of a refusal. A later version may have reasons that are unknown here, but
+   * its refusal counts all the same.
+   */
+  private Refusal refusal() throws MalformedBytesException {
+    String name = text();
+    for (Refusal known : Refusal.values()) {
+      if (known.name().equals(name)) {
+        return known;
+      }
+    }
+    return Refusal.UPGRADING;
+  }
+
+  private PeerStatus report() throws MalformedBytesException {
+    int length = count(1);
+    PeerStatus report = new PeerMessageReader(in.slice(in.position(), length)).fields();
+    in.position(in.position() + length); // a later version may add fields
+    return report;
+  }
+
+  private PeerStatus fields() throws MalformedBytesException {
+    String nodeId = text();
+    Release release = new Release(text(), in.getInt());
+    UUID clusterId = in.get() != 0 ? uuid() : null;
+    PeerStatus report =
+        new PeerStatus(
+            nodeId,
+            release,
+            clusterId,
+            new Incarnation(uuid(), in.getLong()),
+            in.get() != 0,
+            text(),
+            new AdvertisedAddresses(text(), text()),
+            text(),
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            in.getLong(),
+            texts(),
+            text(),
+            samples(),
+            in.getLong(),
+            in.hasRemaining() ? in.getLong() : -1, // the first version lacks it
+            in.hasRemaining() && in.get() != 0 ? condition() : null); // older versions lack it
+    return in.hasRemaining() ? report.with(report.clients().with(addresses())) : report;
+  }
+
+  /** Reads the addresses of further APIs: names and addresses by turns. */
+  private Map<String, String> addresses() throws MalformedBytesException {
+    Iterator<String> texts = texts().iterator();
+    Map<String, String> addresses = new HashMap<>();
+    while (texts.hasNext()) {
+      String name = texts.next();
+      if (!texts.hasNext()) {
+        throw new MalformedBytesException("an API without an address");
+      }
+      addresses.put(name, texts.next());
+    }
+    return addresses;
+  }
+
+  private NodeCondition condition() throws MalformedBytesException {
+    return new NodeCondition(
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        in.getLong(),
+        text(),
+        alarms(),
+        texts());
+  }
+
+  private List<Alarm> alarms() throws MalformedBytesException {
+    int count = count(ALARM_BYTES_LEAST);
+    List<Alarm> alarms = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      alarms.add(new Alarm(text(), text(), in.getLong()));
+    }
+    return alarms;
+  }
+
+  private List<PeerStatus.Sample> samples() throws MalformedBytesException {
+    int count = count(SAMPLE_BYTES);
+    List<PeerStatus.Sample> samples = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      samples.add(new PeerStatus.Sample(in.getLong(), in.getLong(), in.getLong()));
+    }
+    return samples;
+  }
+
+  private List<RequestTrace> traces() throws MalformedBytesException {
+    int count = count(TRACE_BYTES_LEAST);
+    List<RequestTrace> traces = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      String requestId = text();
+      if (!RequestTrace.isRequestId(requestId)) {
+        throw new MalformedBytesException("no id of a request");
+      }
+      traces.add(new RequestTrace(requestId, traceParent(), true));
+    }
+    return traces;
+  }
+
+  /** Returns the trace's parent; null if all three numbers are 0. */
+  private @Nullable TraceParent traceParent() {
+    long traceHigh = in.getLong();
+    long traceLow = in.getLong();
+    long spanId = in.getLong();
+    return (traceHigh | traceLow | spanId) == 0
+        ? null
+        : new TraceParent(traceHigh, traceLow, spanId);
+  }
+
+  private List<Long> numbers() throws MalformedBytesException {
+    int count = count(Long.BYTES);
+    List<Long> numbers = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      numbers.add(in.getLong());
+    }
+    return numbers;
+  }
+
+  private List<String> texts() throws MalformedBytesException {
+    int count = count(Integer.BYTES);
+    List<String> texts = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      texts.add(text());
+    }
+    return texts;
+  }
+
+  private String text() throws MalformedBytesException {
+    byte[] utf8 = new byte[count(1)];
+    in.get(utf8);
+    return new String(utf8, StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Reads the number of elements that follow.
+   *
+   * @param leastBytes the smallest size of an element
+   */
+  private int count(int leastBytes) throws MalformedBytesException {
+    int count = in.getInt();
+    if (count < 0 || count > in.remaining() / leastBytes) {
+      throw new MalformedBytesException(
+          "count " + count + " with " + in.remaining() + " bytes left");
+    }
+    return count;
+  }
+
+  private UUID uuid() {
+    return new UUID(in.getLong(), in.getLong());
+  }
+
+  private PeerMessage.Bytes rest() {
+    ByteBuffer rest = in.slice();
+    in.position(in.limit());
+    return new PeerMessage.Bytes(rest);
+  }
+}

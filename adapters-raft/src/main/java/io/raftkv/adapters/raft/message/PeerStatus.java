@@ -1,0 +1,150 @@
+package io.raftkv.adapters.raft.message;
+
+import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.application.api.admin.NodeCondition;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The report of a node about itself. Nodes exchange reports: a question carries one, and so does
+ * its answer.
+ *
+ * @param release the program that the node runs
+ * @param clusterId the node's cluster; null if it has not joined one yet
+ * @param incarnation the identity of the node's data
+ * @param joined whether the leader has ever counted the node as a member
+ * @param address the address at which peers reach the node
+ * @param clients the addresses at which clients reach the node
+ * @param role leader, follower or candidate
+ * @param configurationIndex the log entry that names the members
+ * @param members the names of all members in that entry
+ * @param obstacle the code of the reason why the node does not serve; empty if it serves
+ * @param samples the hashes of the state after some of the applied entries
+ * @param clockMillis the node's clock at the time of the report, in milliseconds since the epoch
+ * @param lastLogTerm the term of the last entry in the node's log. It is -1 if the end of the log
+ *     is not known: the node takes no part in Raft, its disk hangs, or its version does not report
+ *     it
+ * @param condition the condition of the node's store, disk and backups; null if it is not known, or
+ *     if the node's version does not report it
+ */
+public record PeerStatus(
+    String nodeId,
+    Release release,
+    @Nullable UUID clusterId,
+    Incarnation incarnation,
+    boolean joined,
+    String address,
+    AdvertisedAddresses clients,
+    String role,
+    long term,
+    long lastLogIndex,
+    long commitIndex,
+    long appliedIndex,
+    long configurationIndex,
+    List<String> members,
+    String obstacle,
+    List<Sample> samples,
+    long clockMillis,
+    long lastLogTerm,
+    @Nullable NodeCondition condition) {
+  /** Keeps its own copies of the lists. */
+  public PeerStatus {
+    members = List.copyOf(members);
+    samples = List.copyOf(samples);
+  }
+
+  /** Creates the report of a node that does not report its condition. */
+  public PeerStatus(
+      String nodeId,
+      Release release,
+      @Nullable UUID clusterId,
+      Incarnation incarnation,
+      boolean joined,
+      String address,
+      AdvertisedAddresses clients,
+      String role,
+      long term,
+      long lastLogIndex,
+      long commitIndex,
+      long appliedIndex,
+      long configurationIndex,
+      List<String> members,
+      String obstacle,
+      List<Sample> samples,
+      long clockMillis,
+      long lastLogTerm) {
+    this(
+        nodeId,
+        release,
+        clusterId,
+        incarnation,
+        joined,
+        address,
+        clients,
+        role,
+        term,
+        lastLogIndex,
+        commitIndex,
+        appliedIndex,
+        configurationIndex,
+        members,
+        obstacle,
+        samples,
+        clockMillis,
+        lastLogTerm,
+        null);
+  }
+
+  /** Returns the same report with this condition. */
+  public PeerStatus with(@Nullable NodeCondition known) {
+    return new PeerStatus(
+        nodeId,
+        release,
+        clusterId,
+        incarnation,
+        joined,
+        address,
+        clients,
+        role,
+        term,
+        lastLogIndex,
+        commitIndex,
+        appliedIndex,
+        configurationIndex,
+        members,
+        obstacle,
+        samples,
+        clockMillis,
+        lastLogTerm,
+        known);
+  }
+
+  /** Returns the same report with these addresses for clients. */
+  PeerStatus with(AdvertisedAddresses known) {
+    return new PeerStatus(
+        nodeId,
+        release,
+        clusterId,
+        incarnation,
+        joined,
+        address,
+        known,
+        role,
+        term,
+        lastLogIndex,
+        commitIndex,
+        appliedIndex,
+        configurationIndex,
+        members,
+        obstacle,
+        samples,
+        clockMillis,
+        lastLogTerm,
+        condition);
+  }
+
+  /** The hash of the state after an entry. */
+  public record Sample(long index, long high, long low) {}
+}

@@ -1,0 +1,150 @@
+package io.raftkv.adapters.raft.network;
+
+import io.raftkv.adapters.raft.group.RaftThreads;
+import io.raftkv.adapters.raft.link.PeerThreads;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.adapters.raft.message.AdvertisedAddresses;
+import io.raftkv.adapters.raft.options.NetworkOptions;
+import io.raftkv.adapters.raft.options.PeerTls;
+import io.raftkv.adapters.raft.options.RaftOptions;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.peer.PeerChannels;
+import io.raftkv.adapters.raft.peer.PeerEndpoint;
+import io.raftkv.adapters.raft.rpc.PeerGroups;
+import io.raftkv.adapters.raft.rpc.PeerSecurity;
+import io.raftkv.application.admission.ConnectionLimit;
+import io.raftkv.application.api.admin.NodeCondition;
+import java.net.BindException;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way between this node and the others: one port, and one connection to each node. All groups
+ * in which the node takes part share them. Safe for any thread.
+ */
+@SuppressWarnings("exports") // some methods are public only for other packages of this module
+public final class PeerNetwork implements AutoCloseable {
+  /** The largest number of connections to the port. */
+  public static final int CONNECTIONS_MAX = PeerEndpoint.CONNECTIONS_MAX;
+
+  private final NetworkOptions options;
+  private final PeerThreads threads = new PeerThreads();
+  private final RaftThreads shardThreads = new RaftThreads();
+  private final PeerGroups groups = new PeerGroups();
+  private final PeerChannels connections;
+  private final PeerEndpoint endpoint;
+  private final PeerShardTransport visits;
+  private final Supplier<@Nullable NodeCondition> condition;
+  private volatile @Nullable LocalIdentity first;
+  private volatile AdvertisedAddresses clients = AdvertisedAddresses.NONE;
+  private volatile boolean closed;
+
+  /**
+   * Creates a network without connections. Its port opens when the first group starts.
+   *
+   * @param condition supplies the node's condition for its reports to the others; null while
+   *     unknown
+   */
+  public PeerNetwork(NetworkOptions options, Supplier<@Nullable NodeCondition> condition) {
+    this.options = options;
+    this.condition = condition;
+    PeerTls tls = options.tls();
+    PeerSecurity security =
+        tls == null ? null : new PeerSecurity(tls.keys(), tls.trust(), tls.allowsPlain());
+    connections = new PeerChannels(security, threads);
+    visits = new PeerShardTransport(connections);
+    endpoint = new PeerEndpoint(groups, security, threads);
+  }
+
+  /** Returns the connections of other nodes to this one, and their limit. */
+  public ConnectionLimit peers() {
+    return endpoint.connections();
+  }
+
+  /**
+   * Sets the addresses at which clients reach this node, {@code host:port} each, for its reports.
+   *
+   * @param grpc the address of gRPC; empty if gRPC is not served
+   */
+  public void servesClientsAt(String http, String grpc) {
+    clients = new AdvertisedAddresses(http, grpc, clients.others());
+  }
+
+  /** Sets the addresses of further APIs by their names, for the reports of this node. */
+  public void servesClientsAt(Map<String, String> others) {
+    clients = clients.with(others);
+  }
+
+  public AdvertisedAddresses clients() {
+    return clients;
+  }
+
+  public @Nullable NodeCondition condition() {
+    return condition.get();
+  }
+
+  public NetworkOptions options() {
+    return options;
+  }
+
+  public PeerGroups groups() {
+    return groups;
+  }
+
+  public PeerChannels connections() {
+    return connections;
+  }
+
+  public RaftThreads threadsOf(RaftOptions group) {
+    return group.isFirst() ? new RaftThreads() : shardThreads.share();
+  }
+
+  /** Creates this node's identity in a group. */
+  public LocalIdentity identityIn(RaftOptions group, int format) {
+    LocalIdentity identity =
+        new LocalIdentity(
+            options.nodeId(),
+            options.address(),
+            new Release(options.version(), format),
+            group.memberFile(),
+            group.isFirst() ? null : first);
+    if (group.isFirst()) {
+      first = identity;
+    }
+    return identity;
+  }
+
+  /** Returns a way to find out whether a group goes on without this node. */
+  public RemovalCheck dismissalFrom(String group) {
+    return new RemovalCheck(options, new PeerCalls(connections, group));
+  }
+
+  /** Returns the way to the shards that only other nodes have. */
+  public PeerShardTransport visits() {
+    return visits;
+  }
+
+  /** Opens the port, unless it is open. */
+  public void listen() throws BindException {
+    var _ = endpoint.listen(options.bindHost(), options.port());
+  }
+
+  public boolean isClosed() {
+    return closed;
+  }
+
+  /**
+   * Closes the port and all connections. Groups that are closed afterwards end without a word to
+   * the other nodes. Blocks briefly. Idempotent.
+   */
+  @Override
+  public void close() {
+    closed = true;
+    endpoint.close();
+    connections.close();
+    threads.close();
+    shardThreads.close();
+  }
+}

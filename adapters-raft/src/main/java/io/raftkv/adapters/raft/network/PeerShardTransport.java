@@ -1,0 +1,73 @@
+package io.raftkv.adapters.raft.network;
+
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.peer.PeerChannels;
+import io.raftkv.adapters.raft.rpc.PeerUnreachableException;
+import io.raftkv.adapters.raft.wire.RecordCodec;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.shard.rpc.ShardTransport;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The questions about shards between this node and the others. Safe for any thread. */
+@SuppressWarnings("exports") // some methods are public only for other packages of this module
+public final class PeerShardTransport implements ShardTransport {
+  private static final RecordCodec<ShardRequest> QUESTIONS = new RecordCodec<>(ShardRequest.class);
+  private static final RecordCodec<ShardResponse> ANSWERS = new RecordCodec<>(ShardResponse.class);
+
+  private final PeerCalls peers;
+  private volatile Function<ShardRequest, CompletableFuture<ShardResponse>> reception =
+      _ -> CompletableFuture.completedFuture(new ShardResponse.NoReplica());
+
+  PeerShardTransport(PeerChannels connections) {
+    this.peers = new PeerCalls(connections, ""); // every node takes part in the first group
+  }
+
+  /** Sets what answers the questions of other nodes from now on. */
+  public void receive(Function<ShardRequest, CompletableFuture<ShardResponse>> answers) {
+    reception = answers;
+  }
+
+  @Override
+  public CompletableFuture<ShardResponse> ask(
+      String address, ShardRequest visit, Duration deadline) {
+    PeerMessage question = new PeerMessage.ShardCall(bytes(QUESTIONS.encode(visit)));
+    return peers.call(address, question, deadline).handle(PeerShardTransport::reply);
+  }
+
+  private static PeerMessage.Bytes bytes(byte[] encoded) {
+    return new PeerMessage.Bytes(ByteBuffer.wrap(encoded));
+  }
+
+  private static ShardResponse reply(@Nullable PeerMessage answer, @Nullable Throwable fault) {
+    if (answer instanceof PeerMessage.ShardReply(PeerMessage.Bytes encoded)) {
+      try {
+        return ANSWERS.decode(encoded.buffer());
+      } catch (MalformedBytesException e) {
+        return new ShardResponse.NoResponse(true, String.valueOf(e.getMessage()));
+      }
+    }
+    boolean wasSent = !(fault instanceof PeerUnreachableException why) || why.wasSent();
+    return new ShardResponse.NoResponse(
+        wasSent, fault == null ? "another node gave an unexpected answer" : fault.toString());
+  }
+
+  /** Answers the question of another node. */
+  public CompletableFuture<PeerMessage> answer(PeerMessage.Bytes question) {
+    ShardRequest visit;
+    try {
+      visit = QUESTIONS.decode(question.buffer());
+    } catch (MalformedBytesException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return reception
+        .apply(visit)
+        .thenApply(reply -> new PeerMessage.ShardReply(bytes(ANSWERS.encode(reply))));
+  }
+}

@@ -1,0 +1,104 @@
+package io.raftkv.adapters.raft.network;
+
+import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.adapters.raft.message.AdvertisedAddresses;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.adapters.raft.options.NetworkOptions;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.port.log.BatchCodec;
+import java.util.Collection;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * Finds out whether a group goes on without this node. A replica cannot always tell: it may be
+ * unable to open, or the members that it knows may all have left. For one thread at a time.
+ */
+@SuppressWarnings("exports") // some methods are public only for other packages of this module
+public final class RemovalCheck {
+  private static final long NONE = -1;
+
+  private final NetworkOptions node;
+  private final PeerCalls peers;
+  private long dismissedAt = NONE; // the entry that named the members at the last check
+
+  RemovalCheck(NetworkOptions node, PeerCalls peers) {
+    this.node = node;
+    this.peers = peers;
+  }
+
+  /**
+   * Asks these nodes, and returns whether the group's leader has committed a list of members
+   * without this node. The previous call must have found the same list, because a report does not
+   * show whether former members still vote. Blocks for a second at most.
+   */
+  public boolean isConfirmedBy(Collection<String> addresses) {
+    PeerMessage question = new PeerMessage.Report(emptyReport());
+    List<PeerStatus> reports = new CopyOnWriteArrayList<>();
+    addresses.stream()
+        .map(
+            address ->
+                peers
+                    .call(address, question, PeerCalls.SHORT_TIMEOUT)
+                    .handle(
+                        (answer, _) ->
+                            answer instanceof PeerMessage.ReportReply(PeerStatus report, _)
+                                && reports.add(report)))
+        .toList()
+        .forEach(CompletableFuture::join);
+    return follows(reports);
+  }
+
+  /** Returns whether these reports, and those of the previous call, show the dismissal. */
+  boolean follows(List<PeerStatus> reports) {
+    long before = dismissedAt;
+    dismissedAt = NONE;
+    for (PeerStatus report : reports) {
+      if (report.role().equals(Leadership.LEADER)
+          && report.commitIndex() >= report.configurationIndex()
+          && !report.members().contains(node.nodeId())
+          && reports.stream()
+              .noneMatch(other -> other.configurationIndex() > report.configurationIndex())) {
+        dismissedAt = report.configurationIndex();
+      }
+    }
+    return dismissedAt != NONE && dismissedAt == before;
+  }
+
+  /**
+   * Returns whether the reporting node knows members that a later leader has named. A deposed
+   * leader must not take such a node for a removed one.
+   */
+  public static boolean isNewer(PeerStatus report, ReplicaInfo own) {
+    return report.term() > own.term() && report.configurationIndex() > own.members().index();
+  }
+
+  /** Returns the report of a node without data, which the others answer and do not keep. */
+  private PeerStatus emptyReport() {
+    return new PeerStatus(
+        node.nodeId(),
+        new Release(node.version(), BatchCodec.OLDEST_FORMAT),
+        null,
+        Incarnation.initial(UUID.randomUUID()),
+        false,
+        node.address(),
+        AdvertisedAddresses.NONE,
+        Leadership.FOLLOWER,
+        -1,
+        -1,
+        -1,
+        -1,
+        -1,
+        List.of(),
+        "",
+        List.of(),
+        0,
+        -1);
+  }
+}

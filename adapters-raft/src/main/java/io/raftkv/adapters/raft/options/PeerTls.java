@@ -1,0 +1,23 @@
+package io.raftkv.adapters.raft.options;
+
+import javax.net.ssl.X509ExtendedKeyManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/**
+ * The TLS settings between nodes, where each side proves its identity. Both managers are asked for
+ * each new connection. To renew a certificate, let them give other answers: later connections use
+ * them.
+ *
+ * @param keys the certificate and the key of this node
+ * @param trust decides which certificates belong to nodes, both for incoming and for outgoing
+ *     connections
+ * @param allowsPlain whether the port also accepts plain connections, and a node is called without
+ *     TLS if the handshake with it fails
+ */
+public record PeerTls(
+    X509ExtendedKeyManager keys, X509ExtendedTrustManager trust, boolean allowsPlain) {
+  /** Creates the settings of a node that uses only TLS. */
+  public PeerTls(X509ExtendedKeyManager keys, X509ExtendedTrustManager trust) {
+    this(keys, trust, false);
+  }
+}

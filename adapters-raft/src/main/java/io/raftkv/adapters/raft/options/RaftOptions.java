@@ -1,0 +1,69 @@
+package io.raftkv.adapters.raft.options;
+
+import io.raftkv.application.port.log.BatchCipher;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.UUID;
+
+/**
+ * The settings of one group of a node.
+ *
+ * @param group the name of the group, the same on all nodes; empty for the first one
+ * @param raftFolder the folder of the log, which no other group uses
+ * @param memberFile the file that stores the node's identity in the group
+ * @param cipher the encryption of the batches in the log
+ * @param heartbeatTimeout the shortest time that a node follows a silent leader
+ * @param electionTimeout the longest time that a node follows a silent leader
+ * @param patience the longest time that a write waits for a leader, and a read for its index; less
+ *     than the caller's deadline
+ * @param entryBytesMax the largest entry, which holds a batch or the largest request. The group has
+ *     a buffer of this size
+ */
+public record RaftOptions(
+    String group,
+    Path raftFolder,
+    Path memberFile,
+    BatchCipher cipher,
+    StartMode startMode,
+    Duration heartbeatTimeout,
+    Duration electionTimeout,
+    Duration patience,
+    int entryBytesMax) {
+  private static final int MIB = 1 << 20;
+
+  /** Creates the options of a group for entries of up to 16 MiB. */
+  public RaftOptions(
+      String group,
+      Path raftFolder,
+      Path memberFile,
+      BatchCipher cipher,
+      StartMode startMode,
+      Duration heartbeatTimeout,
+      Duration electionTimeout,
+      Duration patience) {
+    this(
+        group,
+        raftFolder,
+        memberFile,
+        cipher,
+        startMode,
+        heartbeatTimeout,
+        electionTimeout,
+        patience,
+        16 * MIB);
+  }
+
+  public boolean isFirst() {
+    return group.isEmpty();
+  }
+
+  /** Returns the size of a segment of the log. The open segment is also kept in memory. */
+  public int segmentBytes() {
+    return Math.max(2 * MIB, entryBytesMax / 2);
+  }
+
+  /** Returns the folder in which Ratis keeps the segments of the cluster's log. */
+  public Path logFolder(UUID clusterId) {
+    return raftFolder.resolve(clusterId.toString()).resolve("current");
+  }
+}

@@ -1,0 +1,37 @@
+package io.raftkv.adapters.raft.options;
+
+import java.util.Map;
+
+/** The way in which a node without data gets into its cluster. Nodes with data ignore it. */
+public sealed interface StartMode {
+  /**
+   * The node creates a cluster together with the other listed nodes. All of them start with the
+   * same list, in any order.
+   *
+   * @param members the address at which peers reach each node, by the node's name; this node is
+   *     listed too
+   * @param rejoins whether a node that has lost its data joins again as a new member if the other
+   *     nodes still know it. If false, such a node refuses to start. A cluster is created only once
+   *     all listed nodes answer and none of them knows an existing cluster.
+   */
+  record CreateTogether(Map<String, String> members, boolean rejoins) implements StartMode {
+    /** Keeps its own copy of the map. */
+    public CreateTogether {
+      members = Map.copyOf(members);
+    }
+
+    /** Creates a mode in which a node that has lost its data refuses to start. */
+    public CreateTogether(Map<String, String> members) {
+      this(members, false);
+    }
+  }
+
+  /** The node creates a cluster of its own, which other nodes can join later. */
+  record CreateAlone() implements StartMode {}
+
+  /** The node waits until an existing cluster admits it as a member. */
+  record Join() implements StartMode {}
+
+  /** The node must have data; without data it refuses to start. */
+  record ExistingDataOnly() implements StartMode {}
+}

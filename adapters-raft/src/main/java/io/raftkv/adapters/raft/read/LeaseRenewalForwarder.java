@@ -1,0 +1,126 @@
+package io.raftkv.adapters.raft.read;
+
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.log.BatchCodec;
+import io.raftkv.application.port.log.LeaderTerm;
+import io.raftkv.application.port.log.LeaseRenewer;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the leader about leases. The leader answers by a clock of its own, which uses this object to
+ * learn whether this node leads. Safe for any thread.
+ */
+public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
+  private static final Response TOO_OLD = new Response.Refused(Refusal.UPGRADING);
+
+  private final LocalIdentity identity;
+  private final ServingState serving;
+  private final CurrentReplica current;
+  private final PeerCalls peers;
+  private final LeaderConfirmation confirmation;
+
+  /** The deadline of a question. A leader that is silent for so long may have been replaced. */
+  private final Duration leaderTimeout;
+
+  private volatile LeaseRenewer own = LeaseRenewer.NONE;
+
+  public LeaseRenewalForwarder(
+      LocalIdentity identity,
+      ServingState serving,
+      CurrentReplica current,
+      PeerCalls peers,
+      LeaderConfirmation confirmation,
+      Duration leaderTimeout) {
+    this.identity = identity;
+    this.serving = serving;
+    this.current = current;
+    this.peers = peers;
+    this.confirmation = confirmation;
+    this.leaderTimeout = leaderTimeout;
+  }
+
+  /** Sets what answers while this node leads, and returns this object. */
+  public LeaseRenewer over(LeaseRenewer ownClock) {
+    own = ownClock;
+    return this;
+  }
+
+  @Override
+  public long current() {
+    ReplicaInfo info = current.info();
+    return info != null && info.leads() && info.leaderReady() ? info.term() : LeaderTerm.NONE;
+  }
+
+  @Override
+  public CompletableFuture<Long> confirmed() {
+    return confirmation
+        .confirm()
+        .thenApply(index -> index.isPresent() ? current() : LeaderTerm.NONE);
+  }
+
+  @Override
+  public CompletableFuture<Response> ask(Request question) {
+    Refusal refusal = serving.refusal();
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(new Response.Refused(refusal));
+    }
+    ReplicaInfo info = current.info();
+    if (info != null && info.leads()) {
+      return own.ask(question);
+    }
+    UUID clusterId = identity.clusterId();
+    String leaderId = info == null ? null : info.leaderId();
+    String leader = info == null || leaderId == null ? null : info.members().address(leaderId);
+    if (leaderId == null || leader == null || clusterId == null) {
+      return CompletableFuture.completedFuture(new Response.Refused(Refusal.NO_LEADER));
+    }
+    return peers
+        .call(leader, new PeerMessage.LeaseRequest(clusterId, question), leaderTimeout)
+        .handle((answer, _) -> answer == null && isTooOld(leaderId) ? TOO_OLD : answer(answer));
+  }
+
+  /**
+   * Returns whether the node is known to run a version without leases, which cannot answer.
+   * Otherwise the question is worth a repetition.
+   */
+  private boolean isTooOld(String nodeId) {
+    Member member = identity.member();
+    Member.Peer peer = member == null ? null : member.peers().get(nodeId);
+    return peer != null && peer.format() < BatchCodec.LEASES_FORMAT;
+  }
+
+  /** Returns the leader's answer. A renewal may be repeated, so no fault matters here. */
+  private static Response answer(@Nullable PeerMessage answer) {
+    return switch (answer) {
+      case PeerMessage.LeasesRemain(List<Long> millis) -> new Response.Remaining(millis);
+      case PeerMessage.AccessChanged _ -> new Response.AccessChanged();
+      case null, default -> new Response.Refused(Refusal.NO_LEADER);
+    };
+  }
+
+  /** Answers the question of another node. */
+  public CompletableFuture<PeerMessage> answer(Request question) {
+    return serving.refusal() != null
+        ? CompletableFuture.completedFuture(new PeerMessage.NotLeader())
+        : own.ask(question)
+            .thenApply(
+                answer ->
+                    switch (answer) {
+                      case Response.Remaining(List<Long> millis) ->
+                          new PeerMessage.LeasesRemain(millis);
+                      case Response.AccessChanged _ -> new PeerMessage.AccessChanged();
+                      case Response.Refused _ -> new PeerMessage.NotLeader();
+                    });
+  }
+}

@@ -1,0 +1,345 @@
+package io.raftkv.adapters.raft.read;
+
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.RaftThreads;
+import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import io.raftkv.adapters.raft.options.RaftObserver;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.replica.AppliedIndex;
+import io.raftkv.adapters.raft.replica.Replica;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.port.log.ReadBarrier;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes reads linearizable on every node. The leader confirms that it leads; a follower asks the
+ * leader for its read index. The node then waits until it has applied that index.
+ *
+ * <p>Reads that come while a question is under way share the next question, so many reads cost one
+ * question. Safe for any thread.
+ */
+public final class ReadIndexBarrier implements ReadBarrier {
+  private static final Logger LOG = LogManager.getLogger(ReadIndexBarrier.class);
+
+  /** The pause before the next question if nobody leads or the leader did not answer. */
+  private static final Duration PAUSE = Duration.ofMillis(20);
+
+  /** The longest time that a question may take. */
+  private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(10);
+
+  /**
+   * The pause before a follower asks its leader again for an entry that it still lacks. Most
+   * entries need no second question. The pause doubles up to the longest one.
+   */
+  private static final Duration REMINDER_PAUSE_MIN = Duration.ofMillis(5);
+
+  private static final Duration REMINDER_PAUSE_MAX = Duration.ofMillis(100);
+
+  private static final CompletableFuture<Reached> FRESH =
+      CompletableFuture.completedFuture(new Reached(null));
+
+  private final LocalIdentity identity;
+  private final ServingState serving;
+  private final CurrentReplica current;
+  private final PeerCalls peers;
+  private final LeaderConfirmation confirmation;
+  private final AppliedIndex applied;
+  private final RaftThreads threads;
+  private final RaftObserver observer;
+  private final Duration patience;
+
+  /**
+   * The deadline of a question to the leader. A leader that is silent for so long may have been
+   * replaced, and the next question goes to the new one.
+   */
+  private final Duration leaderTimeout;
+
+  /** The last entry whose outcome this node has passed on. A follower may apply it later. */
+  private final AtomicLong acknowledged = new AtomicLong();
+
+  /**
+   * Whether a read has passed since the start. Until then the state may lack what the node showed
+   * before: the node stores no commit index, and may have acknowledged entries that it never got.
+   */
+  private volatile boolean caughtUp;
+
+  private final Object lock = new Object();
+  private List<Waiter> waiting = new ArrayList<>(); // guarded by lock
+  private boolean asking; // guarded by lock
+  private long awaited; // the last entry that a read has waited for; guarded by lock
+  private boolean reminding; // guarded by lock
+
+  private record Waiter(long sinceNanos, CompletableFuture<Reached> reached) {}
+
+  public ReadIndexBarrier(
+      LocalIdentity identity,
+      ServingState serving,
+      CurrentReplica current,
+      PeerCalls peers,
+      LeaderConfirmation confirmation,
+      AppliedIndex applied,
+      RaftThreads threads,
+      RaftObserver observer,
+      Duration patience,
+      Duration leaderTimeout) {
+    this.identity = identity;
+    this.serving = serving;
+    this.current = current;
+    this.peers = peers;
+    this.confirmation = confirmation;
+    this.applied = applied;
+    this.threads = threads;
+    this.observer = observer;
+    this.patience = patience;
+    this.leaderTimeout = leaderTimeout;
+  }
+
+  /**
+   * Returns why even stale reads are refused: a diverged state is wrong, and the state of a removed
+   * node stays old.
+   */
+  @Override
+  public @Nullable Refusal obstacle() {
+    Refusal refusal = serving.refusal();
+    return refusal == Refusal.DIVERGED || refusal == Refusal.REMOVED ? refusal : null;
+  }
+
+  @Override
+  public CompletableFuture<Reached> reach() {
+    Refusal refusal = serving.refusal();
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(new Reached(refusal));
+    }
+    Waiter waiter = new Waiter(System.nanoTime(), new CompletableFuture<>());
+    synchronized (lock) {
+      waiting.add(waiter);
+      if (asking) {
+        return waiter.reached();
+      }
+      asking = true;
+    }
+    ask();
+    return waiter.reached();
+  }
+
+  /** Notes the reply to a write before a client gets it, and returns the reply. */
+  public AppendReply acknowledge(AppendReply reply) {
+    if (reply instanceof AppendReply.Applied(long index, _)) {
+      acknowledged.accumulateAndGet(index, Math::max);
+    }
+    return reply;
+  }
+
+  @Override
+  public CompletableFuture<Reached> reachShown() {
+    if (!caughtUp) {
+      return reach();
+    }
+    long index = acknowledged.get();
+    if (applied.get() >= index) {
+      return FRESH;
+    }
+    Refusal refusal = serving.refusal();
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(new Reached(refusal));
+    }
+    Waiter waiter = new Waiter(System.nanoTime(), new CompletableFuture<>());
+    awaitApplied(List.of(waiter), index);
+    return waiter.reached();
+  }
+
+  /** Asks questions as long as reads wait. It is a loop because an answer may be there at once. */
+  private void ask() {
+    for (List<Waiter> served = next(); served != null; served = next()) {
+      long began = System.nanoTime();
+      List<Waiter> readers = served;
+      CompletableFuture<OptionalLong> index = readIndex();
+      // Not in the same chain, so that a fault of the observer does not stop later reads.
+      var _ = index.thenRun(() -> observer.confirmed(readers.size(), System.nanoTime() - began));
+      if (!index.isDone()) {
+        var _ =
+            index.thenAccept(
+                answer -> {
+                  if (handleAnswer(readers, answer)) {
+                    ask();
+                  }
+                });
+        return;
+      }
+      if (!handleAnswer(readers, index.join())) {
+        return;
+      }
+    }
+  }
+
+  private @Nullable List<Waiter> next() {
+    synchronized (lock) {
+      if (waiting.isEmpty()) {
+        asking = false;
+        return null;
+      }
+      List<Waiter> served = waiting;
+      waiting = new ArrayList<>();
+      return served;
+    }
+  }
+
+  /**
+   * Returns the read index of the leader; empty if there is none. The result never fails and always
+   * completes, because all later reads wait for it.
+   */
+  private CompletableFuture<OptionalLong> readIndex() {
+    try {
+      return askLeader()
+          .orTimeout(QUESTION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+          .exceptionally(ReadIndexBarrier::unanswered);
+    } catch (RuntimeException fault) {
+      LOG.error(
+          "a fault kept this node from asking for the read index; the reads will ask again", fault);
+      return CompletableFuture.completedFuture(OptionalLong.empty());
+    }
+  }
+
+  private static OptionalLong unanswered(Throwable fault) {
+    if (fault instanceof TimeoutException) {
+      LOG.warn(
+          "reads waited for {} ms for a read index, and got none; check the network between this"
+              + " node and the leader",
+          QUESTION_TIMEOUT.toMillis());
+    }
+    return OptionalLong.empty();
+  }
+
+  private CompletableFuture<OptionalLong> askLeader() {
+    ReplicaInfo info = current.info();
+    return info != null && info.leads() ? confirmation.confirm() : askOtherLeader(info);
+  }
+
+  /** Asks another node that leads. Its answer is empty if there is none. */
+  private CompletableFuture<OptionalLong> askOtherLeader(@Nullable ReplicaInfo info) {
+    UUID clusterId = identity.clusterId();
+    if (info == null || clusterId == null) {
+      return CompletableFuture.completedFuture(OptionalLong.empty());
+    }
+    String leader = info.leaderId() == null ? null : info.members().address(info.leaderId());
+    Replica replica = current.get();
+    if (leader == null || replica == null) {
+      return CompletableFuture.completedFuture(OptionalLong.empty());
+    }
+    PeerMessage question =
+        new PeerMessage.ReadIndex(clusterId, identity.nodeId(), replica.term(), applied.get());
+    return peers
+        .call(leader, question, leaderTimeout)
+        .thenApply(
+            answer ->
+                answer instanceof PeerMessage.ReadAt(long index)
+                    ? OptionalLong.of(index)
+                    : OptionalLong.empty());
+  }
+
+  /**
+   * Processes the answer. Returns whether the caller is to ask on at once; else the next question
+   * follows after a pause.
+   */
+  private boolean handleAnswer(List<Waiter> served, OptionalLong index) {
+    if (index.isPresent()) {
+      awaitApplied(served, index.getAsLong());
+      return true;
+    }
+    List<Waiter> stillWaiting = new ArrayList<>();
+    Refusal refusal = serving.refusal();
+    for (Waiter waiter : served) {
+      if (refusal != null || System.nanoTime() - waiter.sinceNanos() >= patience.toNanos()) {
+        waiter.reached().complete(new Reached(refusal == null ? Refusal.NO_LEADER : refusal));
+      } else {
+        stillWaiting.add(waiter);
+      }
+    }
+    synchronized (lock) {
+      waiting.addAll(stillWaiting);
+    }
+    threads.after(PAUSE, this::ask);
+    return false;
+  }
+
+  private void awaitApplied(List<Waiter> served, long index) {
+    CompletableFuture<Void> reached = applied.reached(index);
+    if (reached.isDone()) {
+      caughtUp = true;
+      served.forEach(waiter -> waiter.reached().complete(new Reached(null)));
+      return;
+    }
+    remindLeader(index);
+    var _ =
+        threads
+            .completeOnTimeout(reached.thenApply(_ -> true), patience, false)
+            .whenComplete(
+                (inTime, fault) -> {
+                  boolean fresh = fault == null && inTime;
+                  if (fresh) {
+                    caughtUp = true;
+                  } else {
+                    reached.cancel(false); // so that AppliedIndex forgets it
+                  }
+                  Reached end = fresh ? new Reached(null) : new Reached(Refusal.TIMED_OUT);
+                  served.forEach(waiter -> waiter.reached().complete(end));
+                });
+  }
+
+  /**
+   * Makes sure that this node learns soon that the entry is committed. The leader tells it when it
+   * answers the question, but Ratis may drop that message, for example while the entry is still on
+   * its way. The next heartbeat would come up to a second later.
+   */
+  private void remindLeader(long index) {
+    synchronized (lock) {
+      awaited = Math.max(awaited, index);
+      if (reminding) {
+        return;
+      }
+      reminding = true;
+    }
+    remindAfter(REMINDER_PAUSE_MIN, index);
+  }
+
+  /** Repeats the question until all awaited entries are applied. The answers do not matter. */
+  private void remindAfter(Duration pause, long index) {
+    threads.after(
+        pause,
+        () -> {
+          long last;
+          synchronized (lock) {
+            last = awaited;
+            reminding = applied.get() < last && serving.refusal() == null;
+            if (!reminding) {
+              return;
+            }
+          }
+          if (applied.get() >= index) { // later reads wait for later entries
+            remindAfter(REMINDER_PAUSE_MIN, last);
+            return;
+          }
+          ReplicaInfo info = current.info();
+          if (info != null && !info.leads()) {
+            var _ = askOtherLeader(info);
+          }
+          Duration next = pause.multipliedBy(2);
+          remindAfter(next.compareTo(REMINDER_PAUSE_MAX) < 0 ? next : REMINDER_PAUSE_MAX, index);
+        });
+  }
+}

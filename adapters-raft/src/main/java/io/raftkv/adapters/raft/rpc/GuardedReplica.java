@@ -1,0 +1,194 @@
+package io.raftkv.adapters.raft.rpc;
+
+import io.raftkv.adapters.raft.log.StoredEntries;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.apache.ratis.grpc.server.GroupsService;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.function.CheckedSupplier;
+
+/**
+ * The replica of a group, as Raft's messages of both transports reach it. It adds two rules that
+ * Ratis lacks (ADR 1). Messages that may change the log or the term come one after the other. An
+ * entry is confirmed only when it is on disk. Safe for any thread.
+ */
+final class GuardedReplica implements GroupsService.Replica {
+  /** Looks at the disk again. Only entries that a leader has repeated ever wait for this. */
+  private static final Executor SOON = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS);
+
+  /** The longest wait of repeated entries for the disk. The leader then sends them once more. */
+  private static final long FLUSH_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
+
+  private final RaftServer server;
+  private final RaftServer.Division division;
+  private final StoredEntries stored;
+  private final LongSupplier flushIndex;
+  private final PeerHandler handler;
+
+  /** Ends the appends that have no answer yet. */
+  private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
+
+  /**
+   * Ratis checks the term of an append first, and adds its entries later. Without this lock, a vote
+   * could miss those entries, or they could come after the entries of the next leader.
+   */
+  private final ReentrantLock order = new ReentrantLock();
+
+  private volatile boolean closed;
+
+  /**
+   * Creates the guard of a replica.
+   *
+   * @param division the replica itself, within the server
+   * @param flushIndex returns the index up to which the disk has the log's present entries
+   */
+  GuardedReplica(
+      RaftServer server,
+      RaftServer.Division division,
+      StoredEntries stored,
+      LongSupplier flushIndex,
+      PeerHandler handler) {
+    this.server = server;
+    this.division = division;
+    this.stored = stored;
+    this.flushIndex = flushIndex;
+    this.handler = handler;
+  }
+
+  RaftServer server() {
+    return server;
+  }
+
+  PeerHandler handler() {
+    return handler;
+  }
+
+  /** Returns whether a message waits for the end of an earlier one. */
+  boolean hasQueuedMessages() {
+    return order.hasQueuedThreads();
+  }
+
+  @Override
+  public RaftPeerId getId() {
+    return server.getId();
+  }
+
+  @Override
+  public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    return request.getPreVote() // changes nothing and promises nothing
+        ? server.requestVote(request)
+        : inOrder(() -> server.requestVote(request));
+  }
+
+  @Override
+  public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+      throws IOException {
+    return inOrder(() -> server.startLeaderElection(request));
+  }
+
+  @Override
+  public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+      throws IOException {
+    return inOrder(() -> server.installSnapshot(request));
+  }
+
+  @Override
+  public CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(
+      AppendEntriesRequestProto request) {
+    CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
+    Runnable end =
+        () -> reply.completeExceptionally(new IllegalStateException("the group restarts"));
+    unanswered.add(end);
+    var _ = reply.whenComplete((_, _) -> unanswered.remove(end));
+    if (closed) { // checked after the append was added, so that no close misses it
+      end.run();
+      return reply;
+    }
+    long term = request.getLeaderTerm();
+    try {
+      AppendEntriesRequestProto toStore = stored.toStore(request);
+      // Ask the division itself: the server's own method would block another thread meanwhile.
+      var _ =
+          inOrder(() -> ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(toStore))
+              .thenAccept(answer -> confirm(answer, term, System.nanoTime(), reply))
+              .exceptionally(
+                  fault -> {
+                    reply.completeExceptionally(fault);
+                    return null;
+                  });
+    } catch (IOException | RuntimeException e) {
+      reply.completeExceptionally(e);
+    }
+    return reply;
+  }
+
+  /**
+   * Passes on Ratis's answer once it is true. Ratis waits for the flush only of entries that are
+   * new to it. The answer to a heartbeat has no match index and confirms no entry, so it never
+   * waits. The wait holds neither a thread nor the lock.
+   */
+  private void confirm(
+      AppendEntriesReplyProto answer,
+      long leaderTerm,
+      long sinceNanos,
+      CompletableFuture<AppendEntriesReplyProto> reply) {
+    if (answer.getResult() != AppendResult.SUCCESS || answer.getMatchIndex() < 0) {
+      reply.complete(answer);
+      return;
+    }
+    // The term is read second: while it is the leader's, nobody else has replaced the entries.
+    boolean isOnDisk = flushIndex.getAsLong() >= answer.getMatchIndex();
+    long term = division.getInfo().getCurrentTerm();
+    if (term > leaderTerm) {
+      reply.complete(notLeader(answer, term));
+    } else if (isOnDisk) {
+      reply.complete(answer);
+    } else if (System.nanoTime() - sinceNanos > FLUSH_NANOS_MAX) {
+      reply.completeExceptionally(new IOException("the disk has not taken the entries yet"));
+    } else if (!reply.isDone()) {
+      SOON.execute(() -> confirm(answer, leaderTerm, sinceNanos, reply));
+    }
+  }
+
+  private static AppendEntriesReplyProto notLeader(AppendEntriesReplyProto answer, long term) {
+    return answer.toBuilder()
+        .setServerReply(answer.getServerReply().toBuilder().setSuccess(false))
+        .setResult(AppendResult.NOT_LEADER)
+        .setTerm(term)
+        .setMatchIndex(RaftLog.INVALID_LOG_INDEX)
+        .build();
+  }
+
+  private <T> T inOrder(CheckedSupplier<T, IOException> message) throws IOException {
+    order.lock();
+    try {
+      return message.get();
+    } finally {
+      order.unlock();
+    }
+  }
+
+  /** Ends all appends, since Ratis gives no answer to those that a closed server gets. */
+  void close() {
+    closed = true;
+    unanswered.forEach(Runnable::run);
+  }
+}

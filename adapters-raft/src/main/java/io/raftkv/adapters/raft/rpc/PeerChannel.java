@@ -1,0 +1,55 @@
+package io.raftkv.adapters.raft.rpc;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+
+/**
+ * The calls to one other node. No call waits for the network. Answers complete on a network thread,
+ * and fail with {@link PeerUnreachableException}. Safe for any thread.
+ */
+public interface PeerChannel {
+  /** Asks the node's part in the group a question of ours. */
+  CompletableFuture<byte[]> ask(String group, byte[] question, Duration deadline);
+
+  /**
+   * Opens the node's snapshot of the group. Reading blocks, and fails after the silence.
+   *
+   * @throws IOException if there is no connection
+   */
+  InputStream snapshot(String group, byte[] question, Duration silence) throws IOException;
+
+  /** Asks the node for its vote. */
+  CompletableFuture<RequestVoteReplyProto> requestVote(
+      RequestVoteRequestProto request, Duration deadline);
+
+  /** Asks the node to stand for election. */
+  CompletableFuture<StartLeaderElectionReplyProto> startElection(
+      StartLeaderElectionRequestProto request, Duration deadline);
+
+  /**
+   * Sends entries of the log, or a heartbeat, after those of earlier calls.
+   *
+   * @param answered gets the reply or the fault, on a network thread; if there is no connection, it
+   *     may be called at once
+   */
+  void append(
+      AppendEntriesRequestProto request, BiConsumer<AppendEntriesReplyProto, Throwable> answered);
+
+  /** Tells the node that it needs a snapshot. */
+  CompletableFuture<InstallSnapshotReplyProto> askToInstall(
+      InstallSnapshotRequestProto request, Duration deadline);
+
+  /** Returns whether the node takes what is sent to it. */
+  boolean isFlowing();
+}

@@ -1,0 +1,92 @@
+package io.raftkv.adapters.raft.rpc;
+
+import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.log.StoredEntries;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.apache.ratis.grpc.server.GroupsService;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups of this node, so that each message of another node reaches its group. Our own messages
+ * carry the group's name, which a group has from the start. Those of Raft carry the cluster's id.
+ * Safe for any thread.
+ */
+public final class PeerGroups implements GroupsService.Groups {
+  private final Map<String, PeerHandler> handlers = new ConcurrentHashMap<>();
+  private final Map<RaftGroupId, GuardedReplica> replicas = new ConcurrentHashMap<>();
+
+  /** Creates an object without groups. */
+  public PeerGroups() {}
+
+  /** Adds a group. Its name is empty if it is the only one, as in versions without names. */
+  public void add(String name, PeerHandler handler) {
+    if (handlers.putIfAbsent(name, handler) != null) {
+      throw new IllegalArgumentException("this node already takes part in the group " + name);
+    }
+  }
+
+  /** Removes the group with its replica. */
+  public void remove(String name) {
+    PeerHandler handler = handlers.remove(name);
+    close(replica -> replica.handler().equals(handler));
+  }
+
+  private void close(Predicate<GuardedReplica> which) {
+    replicas
+        .values()
+        .removeIf(
+            replica -> {
+              boolean ends = which.test(replica);
+              if (ends) {
+                replica.close();
+              }
+              return ends;
+            });
+  }
+
+  /**
+   * Passes Raft's messages for the cluster to this replica of the group from now on.
+   *
+   * @param flushIndex returns the index up to which the disk has the log's present entries
+   */
+  public void open(
+      String name,
+      RaftGroupId cluster,
+      RaftServer server,
+      RaftServer.Division division,
+      StoredEntries stored,
+      LongSupplier flushIndex) {
+    PeerHandler handler = handlers.get(name);
+    if (handler != null) {
+      replicas.put(cluster, new GuardedReplica(server, division, stored, flushIndex, handler));
+    }
+  }
+
+  /** Refuses Raft's messages for this server from now on. */
+  public void close(RaftServer server) {
+    close(replica -> replica.server().equals(server));
+  }
+
+  @Override
+  public GroupsService.@Nullable Replica replica(RaftGroupId cluster) {
+    return replicas.get(cluster);
+  }
+
+  public @Nullable PeerHandler handler(String name) {
+    return handlers.get(name);
+  }
+
+  @Override
+  public @Nullable String objectionToVote(RaftGroupId cluster, TermIndex end) {
+    GuardedReplica replica = replicas.get(cluster);
+    return replica == null
+        ? null
+        : replica.handler().objectionToVote(new LogPosition(end.getTerm(), end.getIndex()));
+  }
+}

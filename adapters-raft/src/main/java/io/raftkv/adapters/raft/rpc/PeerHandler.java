@@ -1,0 +1,24 @@
+package io.raftkv.adapters.raft.rpc;
+
+import io.raftkv.adapters.raft.log.LogPosition;
+import io.raftkv.adapters.raft.message.PeerMessage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the questions of peers. Safe for any thread. */
+public interface PeerHandler {
+  /** Returns the answer; must not block. If the future fails, the call ends with an error. */
+  CompletableFuture<PeerMessage> answer(PeerMessage question);
+
+  /**
+   * Opens the newest snapshot. The caller closes it. May block.
+   *
+   * @throws IOException if no snapshot is new enough, or it cannot be read
+   */
+  InputStream snapshot(PeerMessage.FetchSnapshot question) throws IOException;
+
+  /** Returns why a candidate whose log ends there gets no vote of this node; null if it may. */
+  @Nullable String objectionToVote(LogPosition end);
+}

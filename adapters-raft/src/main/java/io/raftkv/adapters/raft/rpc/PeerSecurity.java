@@ -1,0 +1,116 @@
+package io.raftkv.adapters.raft.rpc;
+
+import io.raftkv.adapters.raft.link.ConnectionSecurity;
+import java.security.GeneralSecurityException;
+import java.time.Duration;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+
+/** The TLS settings of the peers' port and of the calls to other nodes. */
+public final class PeerSecurity implements ConnectionSecurity {
+  /** The only version of TLS. All peers run this program, so no older version is needed. */
+  private static final String PROTOCOL = "TLSv1.3";
+
+  /**
+   * A session timeout that turns off session tickets: the JDK grants none beyond seven days. A
+   * resumed session shows no certificate. It would stay valid as long as its tickets, even if the
+   * authority of its certificate is no longer trusted. Nodes connect too seldom to gain from
+   * tickets.
+   */
+  private static final Duration NO_TICKETS = Duration.ofDays(8);
+
+  private final KeyManager keys;
+  private final TrustManager trust;
+  private final boolean allowsPlain;
+  private final SSLContext context;
+
+  /** Creates the settings of a node that uses only TLS. */
+  public PeerSecurity(KeyManager keys, TrustManager trust) {
+    this(keys, trust, false);
+  }
+
+  /** Creates the settings from the node's own certificate and the check of others' certificates. */
+  public PeerSecurity(KeyManager keys, TrustManager trust, boolean allowsPlain) {
+    this.allowsPlain = allowsPlain;
+    this.keys = keys;
+    this.trust = trust;
+    try {
+      context = SSLContext.getInstance(PROTOCOL);
+      context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JDK has TLS 1.3", e);
+    }
+    context.getServerSessionContext().setSessionTimeout((int) NO_TICKETS.toSeconds());
+  }
+
+  @Override
+  public boolean allowsPlain() {
+    return allowsPlain;
+  }
+
+  @Override
+  public SSLEngine toNode(String host, int port) {
+    SSLEngine engine = context.createSSLEngine(host, port);
+    engine.setUseClientMode(true);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {PROTOCOL});
+    parameters.setEndpointIdentificationAlgorithm("HTTPS"); // the certificate names the host
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
+  @Override
+  public SSLEngine fromNode() {
+    SSLEngine engine = context.createSSLEngine();
+    engine.setUseClientMode(false);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {PROTOCOL});
+    parameters.setNeedClientAuth(true);
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
+  /** Returns the settings for gRPC calls to nodes of earlier versions, in Ratis's form. */
+  public GrpcTlsConfig forRatis() {
+    return GrpcTlsConfig.newBuilder()
+        .setKeyManager(keys)
+        .setTrustManager(trust)
+        .setMutualTls(true)
+        .setSslProvider(SslProvider.JDK) // since keys and trust are of the JDK, too
+        .setProtocols(PROTOCOL)
+        .build();
+  }
+
+  /**
+   * Returns the settings for gRPC calls to nodes of earlier versions. They check that a certificate
+   * is of the called host.
+   */
+  public SslContext forCalls() {
+    return GrpcUtil.buildSslContextForClient(forRatis());
+  }
+
+  /** Returns the settings for gRPC calls of earlier versions, which need a certificate. */
+  public SslContext forPort() {
+    try {
+      return GrpcSslContexts.configure(SslContextBuilder.forServer(keys), SslProvider.JDK)
+          .trustManager(trust)
+          .clientAuth(ClientAuth.REQUIRE)
+          .protocols(PROTOCOL)
+          .sessionTimeout(NO_TICKETS.toSeconds())
+          .build();
+    } catch (SSLException e) {
+      throw new IllegalStateException("a JDK that has TLS takes its own keys", e);
+    }
+  }
+}

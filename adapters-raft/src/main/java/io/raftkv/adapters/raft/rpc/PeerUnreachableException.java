@@ -1,0 +1,70 @@
+package io.raftkv.adapters.raft.rpc;
+
+import io.raftkv.adapters.raft.link.PeerConnectionException;
+import io.raftkv.adapters.raft.support.Futures;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
+import java.net.UnknownHostException;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusException;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+
+/** Thrown if a peer gives no answer. */
+public final class PeerUnreachableException extends IOException {
+  private static final long serialVersionUID = 1;
+
+  private final boolean sent;
+
+  /**
+   * Creates an exception that names the peer and the reason.
+   *
+   * @param sent whether the peer may have received the call
+   */
+  public PeerUnreachableException(String address, String how, boolean sent, Throwable cause) {
+    super("the node at " + address + " gave no answer: " + how, cause);
+    this.sent = sent;
+  }
+
+  /** Returns whether the peer may have received the call. */
+  public boolean wasSent() {
+    return sent;
+  }
+
+  /** Returns the exception for a call to the address that has failed with this error. */
+  public static PeerUnreachableException of(String address, Throwable fault) {
+    Throwable cause = Futures.unwrap(fault);
+    return new PeerUnreachableException(address, reason(cause), mayHaveArrived(cause), cause);
+  }
+
+  /** Returns the reason on one line. The descriptions of gRPC may hold stack traces. */
+  private static String reason(Throwable fault) {
+    String text = fault.getMessage();
+    if (fault instanceof StatusException || fault instanceof StatusRuntimeException) {
+      Status status = Status.fromThrowable(fault);
+      if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        return "timed out";
+      }
+      Throwable cause = status.getCause();
+      text = cause instanceof IOException ? cause.getMessage() : status.getDescription();
+    }
+    return text == null
+        ? fault.getClass().getSimpleName()
+        : text.lines().findFirst().orElse(fault.getClass().getSimpleName());
+  }
+
+  /** Returns whether the node may have got the question. */
+  private static boolean mayHaveArrived(Throwable fault) {
+    if (fault instanceof PeerConnectionException link) {
+      return link.wasSent();
+    }
+    for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
+      if (cause instanceof ConnectException
+          || cause instanceof NoRouteToHostException
+          || cause instanceof UnknownHostException) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

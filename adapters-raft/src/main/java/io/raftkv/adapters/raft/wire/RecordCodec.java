@@ -1,0 +1,51 @@
+package io.raftkv.adapters.raft.wire;
+
+import io.raftkv.application.port.MalformedBytesException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+
+/**
+ * Encodes records of the use cases for other nodes, by their components. A new kind of request
+ * needs only a row in {@link WireNames}.
+ *
+ * <p>A record is a length u32 and its components in their order. If a component's type is an
+ * interface, the record's name comes first (a length u8, and ASCII). A reader of another version
+ * skips components that it does not know, and does without those that are missing. A missing number
+ * is 0, a missing list empty, and everything else null. Thread-safe.
+ *
+ * @param <T> the type of the records
+ */
+public final class RecordCodec<T> {
+  private final TypeCodec form;
+
+  /** Creates a codec for a record, or for all records of a sealed interface. */
+  public RecordCodec(Class<T> type) {
+    this.form = TypeCodec.of(type);
+  }
+
+  /** Encodes the record. */
+  public byte[] encode(T value) {
+    GrowableBuffer out = new GrowableBuffer();
+    form.write(value, out);
+    return out.toByteArray();
+  }
+
+  /**
+   * Decodes a record.
+   *
+   * @throws MalformedBytesException if this version cannot read the bytes
+   */
+  @SuppressWarnings("unchecked") // the form reads nothing else
+  public T decode(ByteBuffer bytes) throws MalformedBytesException {
+    Object value;
+    try {
+      value = form.read(bytes.slice());
+    } catch (BufferUnderflowException | IllegalArgumentException | NullPointerException e) {
+      throw new MalformedBytesException("a message about a shard cannot be read: " + e);
+    }
+    if (value == null) {
+      throw new MalformedBytesException("a message about a shard is empty");
+    }
+    return (T) value;
+  }
+}

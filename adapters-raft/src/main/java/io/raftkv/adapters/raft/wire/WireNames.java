@@ -1,0 +1,246 @@
+package io.raftkv.adapters.raft.wire;
+
+import static java.util.Map.entry;
+
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.RangeDeletionReply;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.Transaction;
+import io.raftkv.application.api.kv.TxnReply;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.shard.rpc.FeedRequest;
+import io.raftkv.application.shard.rpc.FeedResponse;
+import io.raftkv.application.shard.rpc.ImageRequest;
+import io.raftkv.application.shard.rpc.ImageResponse;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.shard.rpc.StatsRequest;
+import io.raftkv.application.shard.rpc.StatsResponse;
+import io.raftkv.domain.access.ApiKey;
+import io.raftkv.domain.access.AuthEnabled;
+import io.raftkv.domain.access.AuthRevision;
+import io.raftkv.domain.access.Credential;
+import io.raftkv.domain.access.NamedRole;
+import io.raftkv.domain.access.RevokedToken;
+import io.raftkv.domain.access.User;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Comparison;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.command.TxnTree;
+import io.raftkv.domain.shard.Mutation;
+import io.raftkv.domain.shard.ShardCommand;
+import java.util.Map;
+
+/**
+ * The names under which the records of sealed interfaces travel between nodes. Nodes of other
+ * versions rely on them, so a name never changes, even if its class is renamed. A name must be
+ * unique among the records of one interface.
+ */
+final class WireNames {
+  static final Map<Class<?>, String> ALL =
+      Map.<Class<?>, String>ofEntries(
+          entry(ApiKey.class, "ApiKey"),
+          entry(TxnTree.Write.Delete.class, "Delete"),
+          entry(TxnTree.Write.Put.class, "Put"),
+          entry(TxnTree.Write.Rewrite.class, "Rewrite"),
+          entry(TwoPhaseCommand.Commit.class, "Commit"),
+          entry(TwoPhaseCommand.Forget.class, "Forget"),
+          entry(TwoPhaseCommand.PausePrepares.class, "Pause"),
+          entry(TwoPhaseCommand.RecordOutcome.class, "Remember"),
+          entry(TwoPhaseCommand.Resolve.class, "Settle"),
+          entry(TwoPhaseCommand.Prepare.class, "Take"),
+          entry(Command.Delete.class, "Delete"),
+          entry(Command.EndLeases.class, "EndLeases"),
+          entry(Command.Expire.class, "Expire"),
+          entry(Command.TwoPhaseOp.class, "ForClaims"),
+          entry(Command.ShardOp.class, "ForShards"),
+          entry(Command.SetStoreId.class, "NameStore"),
+          entry(Command.Put.class, "Put"),
+          entry(Comparison.Operand.Content.class, "Content"),
+          entry(Comparison.Operand.CreateRevision.class, "CreateRevision"),
+          entry(Comparison.Operand.Lease.class, "Lease"),
+          entry(Comparison.Operand.ModRevision.class, "ModRevision"),
+          entry(Comparison.Operand.Version.class, "Version"),
+          entry(Credential.Certificate.class, "Certificate"),
+          entry(Credential.Key.class, "Key"),
+          entry(Credential.Token.class, "Token"),
+          entry(AuthEnabled.class, "CredentialDemand"),
+          entry(AuthRevision.class, "DirectoryHead"),
+          entry(Mutation.Delete.class, "Delete"),
+          entry(Mutation.Put.class, "Put"),
+          entry(ImageResponse.Gone.class, "Gone"),
+          entry(ImageResponse.Page.class, "Page"),
+          entry(ImageResponse.Pinned.class, "Pinned"),
+          entry(ImageRequest.Pin.class, "Pin"),
+          entry(ImageRequest.Read.class, "Read"),
+          entry(ImageRequest.Release.class, "Release"),
+          entry(ImageRequest.Renew.class, "Renew"),
+          entry(NamedRole.class, "NamedRole"),
+          entry(OrderedTransaction.Operation.Nested.class, "Nested"),
+          entry(OrderedTransaction.Operation.Read.class, "Read"),
+          entry(OrderedTransaction.Operation.Write.class, "Write"),
+          entry(OrderedTxnReply.Done.class, "Done"),
+          entry(OrderedTxnReply.Failed.class, "Failed"),
+          entry(OrderedTxnReply.Invalid.class, "Invalid"),
+          entry(OrderedTxnReply.Result.Deleted.class, "Deleted"),
+          entry(OrderedTxnReply.Result.Nested.class, "Nested"),
+          entry(OrderedTxnReply.Result.Read.class, "Read"),
+          entry(OrderedTxnReply.Result.Written.class, "Written"),
+          entry(OrderedTxnReply.Unread.class, "Unread"),
+          entry(Outcome.AccessChanged.class, "AccessChanged"),
+          entry(Outcome.AccessRefused.class, "AccessRefused"),
+          entry(Outcome.AlreadyCompacted.class, "AlreadyCompacted"),
+          entry(Outcome.BatchApplied.class, "BatchApplied"),
+          entry(Outcome.Compacted.class, "Compacted"),
+          entry(Outcome.DeadlineSet.class, "DeadlineSet"),
+          entry(Outcome.Deleted.class, "Deleted"),
+          entry(Outcome.Denied.class, "Denied"),
+          entry(Outcome.WrongShard.class, "Elsewhere"),
+          entry(Outcome.Expired.class, "Expired"),
+          entry(Outcome.KeyNotFound.class, "KeyNotFound"),
+          entry(Outcome.LeaseExists.class, "LeaseExists"),
+          entry(Outcome.LeaseGranted.class, "LeaseGranted"),
+          entry(Outcome.LeaseNotFound.class, "LeaseNotFound"),
+          entry(Outcome.LeasesEnded.class, "LeasesEnded"),
+          entry(Outcome.OrderedTxnApplied.class, "OrderedTxnApplied"),
+          entry(Outcome.PreconditionFailed.class, "PreconditionFailed"),
+          entry(Outcome.RangeDeleted.class, "RangeDeleted"),
+          entry(Outcome.RequestForgotten.class, "RequestForgotten"),
+          entry(Outcome.RequestIdReused.class, "RequestIdReused"),
+          entry(Outcome.RevisionNotReached.class, "RevisionNotReached"),
+          entry(Outcome.ShardCommandApplied.class, "ShardStepDone"),
+          entry(Outcome.ShardCommandRejected.class, "ShardStepRefused"),
+          entry(Outcome.StoreIdSet.class, "StoreNamed"),
+          entry(Outcome.TooManyClients.class, "TooManyClients"),
+          entry(Outcome.TooManyKeys.class, "TooManyKeys"),
+          entry(Outcome.TxnApplied.class, "TxnApplied"),
+          entry(Outcome.Written.class, "Written"),
+          entry(PageReply.Page.class, "Page"),
+          entry(Precondition.Absent.class, "Absent"),
+          entry(Precondition.Exists.class, "Exists"),
+          entry(Precondition.None.class, "None"),
+          entry(Precondition.RevisionIn.class, "RevisionIn"),
+          entry(Precondition.VersionIs.class, "VersionIs"),
+          entry(RangeDeletionReply.Done.class, "Done"),
+          entry(RangeDeletionReply.Stopped.class, "Stopped"),
+          entry(ReadFailure.Compacted.class, "Compacted"),
+          entry(ReadFailure.Denied.class, "Denied"),
+          entry(ReadFailure.NotYet.class, "NotYet"),
+          entry(ReadFailure.Refused.class, "Refused"),
+          entry(ReadReply.Found.class, "Found"),
+          entry(ReadReply.NotFound.class, "NotFound"),
+          entry(RevokedToken.class, "RevokedToken"),
+          entry(ShardCommand.Add.class, "Add"),
+          entry(ShardCommand.Ingest.class, "Adopt"),
+          entry(ShardCommand.InstallAuthState.class, "AdoptDirectory"),
+          entry(ShardCommand.SetStage.class, "Advance"),
+          entry(ShardCommand.AmendAuthState.class, "AmendDirectory"),
+          entry(ShardCommand.Append.class, "Append"),
+          entry(ShardCommand.Cancel.class, "Cancel"),
+          entry(ShardCommand.CopyLease.class, "CopyLease"),
+          entry(ShardCommand.Discard.class, "Discard"),
+          entry(ShardCommand.EndCopies.class, "EndCopies"),
+          entry(ShardCommand.Acquire.class, "Hold"),
+          entry(ShardCommand.KeepExpired.class, "KeepLapsed"),
+          entry(ShardCommand.KeepTogether.class, "KeepTogether"),
+          entry(ShardCommand.RegisterLeases.class, "Lend"),
+          entry(ShardCommand.AllowSplit.class, "LetSplit"),
+          entry(ShardCommand.Merge.class, "Merge"),
+          entry(ShardCommand.SetReplicas.class, "Place"),
+          entry(ShardCommand.Release.class, "Release"),
+          entry(ShardCommand.Remove.class, "Remove"),
+          entry(ShardCommand.Renumber.class, "Renumber"),
+          entry(ShardCommand.RequireFences.class, "RequireFences"),
+          entry(KvRequest.Batch.class, "Batch"),
+          entry(KvRequest.Compact.class, "Compact"),
+          entry(KvRequest.Delete.class, "Delete"),
+          entry(KvRequest.DeleteRange.class, "DeleteRange"),
+          entry(KvRequest.Get.class, "Get"),
+          entry(KvRequest.BumpRevision.class, "LeapAhead"),
+          entry(KvRequest.Put.class, "Put"),
+          entry(KvRequest.Txn.class, "Run"),
+          entry(KvRequest.OrderedTxn.class, "RunOrdered"),
+          entry(KvRequest.Scan.class, "Scan"),
+          entry(KvRequest.SetTimeToLive.class, "SetTimeToLive"),
+          entry(StatsResponse.SplitPoint.class, "Half"),
+          entry(StatsResponse.Report.class, "Report"),
+          entry(StatsRequest.Describe.class, "Describe"),
+          entry(StatsRequest.FindSplitKey.class, "FindHalf"),
+          entry(Transaction.Operation.Read.class, "Read"),
+          entry(Transaction.Operation.Write.class, "Write"),
+          entry(TxnReply.Done.class, "Done"),
+          entry(TxnReply.Failed.class, "Failed"),
+          entry(TxnReply.Result.Deleted.class, "Deleted"),
+          entry(TxnReply.Result.Put.class, "Put"),
+          entry(TxnReply.Result.Read.class, "Read"),
+          entry(TxnReply.Unread.class, "Unread"),
+          entry(User.class, "User"),
+          entry(ShardRequest.SyncAuthState.class, "AmendDirectory"),
+          entry(ShardRequest.CheckOwnership.class, "AskHolds"),
+          entry(ShardRequest.ListLeaseKeys.class, "AskLeased"),
+          entry(ShardRequest.EndCopy.class, "EndCopy"),
+          entry(ShardRequest.LookupOutcome.class, "Recall"),
+          entry(ShardRequest.Execute.class, "Request"),
+          entry(ShardRequest.Propose.class, "Step"),
+          entry(ShardRequest.PrepareAndRead.class, "TakeClaim"),
+          entry(ShardResponse.NoReplica.class, "Absent"),
+          entry(ShardResponse.Prepared.class, "Claimed"),
+          entry(ShardResponse.CopyEnded.class, "CopyEnded"),
+          entry(ShardResponse.Found.class, "Found"),
+          entry(ShardResponse.Ownership.class, "Holds"),
+          entry(ShardResponse.Keys.class, "Keys"),
+          entry(ShardResponse.Listed.class, "Listed"),
+          entry(ShardResponse.NoResponse.class, "Lost"),
+          entry(ShardResponse.Ran.class, "Ran"),
+          entry(ShardResponse.RanOrdered.class, "RanOrdered"),
+          entry(ShardResponse.RangeDeleted.class, "RangeDeleted"),
+          entry(ShardResponse.StoredOutcome.class, "Recalled"),
+          entry(ShardResponse.Written.class, "Written"),
+          entry(FeedResponse.Acquired.class, "Arrived"),
+          entry(FeedResponse.FeedEvent.Backlog.class, "Backlog"),
+          entry(FeedResponse.FeedEvent.Started.class, "Began"),
+          entry(FeedResponse.FeedEvent.RangeAcquired.class, "Came"),
+          entry(FeedResponse.FeedEvent.AuthBarrier.class, "Judged"),
+          entry(FeedResponse.FeedEvent.RangeReleased.class, "Left"),
+          entry(FeedResponse.FeedEvent.Fragment.class, "Piece"),
+          entry(FeedResponse.FeedEvent.Progress.class, "Reached"),
+          entry(FeedResponse.FeedEvent.Signal.class, "Told"),
+          entry(FeedResponse.FeedEvent.EndOfRevision.class, "Whole"),
+          entry(FeedResponse.Events.class, "Notes"),
+          entry(WatchSignal.Changed.class, "Changed"),
+          entry(WatchSignal.Compacted.class, "Compacted"),
+          entry(WatchSignal.Denied.class, "Denied"),
+          entry(WatchSignal.Failed.class, "Failed"),
+          entry(WatchSignal.Initial.class, "Initial"),
+          entry(WatchSignal.Opened.class, "Opened"),
+          entry(WatchSignal.Progress.class, "Progress"),
+          entry(WatchSignal.Refused.class, "Refused"),
+          entry(WatchSignal.TokenExpired.class, "TokenExpired"),
+          entry(FeedRequest.CheckAcquired.class, "AskArrival"),
+          entry(FeedRequest.RequestProgress.class, "AskProgress"),
+          entry(FeedRequest.Poll.class, "Listen"),
+          entry(FeedRequest.Open.class, "Open"),
+          entry(FeedRequest.Unwatch.class, "Unwatch"),
+          entry(WriteReply.Applied.class, "Applied"),
+          entry(WriteReply.Denied.class, "Denied"),
+          entry(WriteReply.Refused.class, "Refused"),
+          entry(WriteReply.Unknown.class, "Unknown"));
+
+  private WireNames() {}
+
+  /** Returns the name of a record. Fails if the table lacks the record, which is a bug. */
+  static String of(Class<?> type) {
+    String name = ALL.get(type);
+    if (name == null) {
+      throw new IllegalArgumentException(type + " has no row in WireNames");
+    }
+    return name;
+  }
+}

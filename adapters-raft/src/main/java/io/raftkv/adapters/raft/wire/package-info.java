@@ -1,0 +1,3 @@
+/** The encoding of requests and responses about shards. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.adapters.raft.wire;

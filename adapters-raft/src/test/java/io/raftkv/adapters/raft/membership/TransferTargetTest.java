@@ -1,0 +1,72 @@
+package io.raftkv.adapters.raft.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.adapters.raft.message.AdvertisedAddresses;
+import io.raftkv.adapters.raft.message.PeerStatus;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.NodeCondition;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+final class TransferTargetTest {
+  private static final Duration DAY = Duration.ofDays(1);
+
+  private static PeerStatus report(String name, long lastIndex, Duration uptime, String obstacle) {
+    return new PeerStatus(
+            name,
+            new Release("1.0.0", 1),
+            new UUID(1, 1),
+            Incarnation.initial(new UUID(3, 4)),
+            true,
+            name + ":7000",
+            AdvertisedAddresses.NONE,
+            Leadership.FOLLOWER,
+            1,
+            lastIndex,
+            lastIndex,
+            lastIndex,
+            0,
+            List.of("n1", "n2", "n3"),
+            obstacle,
+            List.of(),
+            0,
+            1)
+        .with(new NodeCondition(1, uptime.toMillis(), 0, 0, 0, 0, 0, "", List.of(), List.of()));
+  }
+
+  @Test
+  void aNodeThatHasRunForLongerIsPreferred() {
+    assertEquals(
+        "n2",
+        TransferTarget.among(
+            List.of(
+                report("n3", 5_010, Duration.ofSeconds(5), ""),
+                report("n2", 5_000, Duration.ofSeconds(30), ""))));
+  }
+
+  @Test
+  void amongWarmNodesTheMoreCompleteLogDecides() {
+    assertEquals(
+        "n3",
+        TransferTarget.among(
+            List.of(report("n2", 5_000, DAY, ""), report("n3", 5_001, Duration.ofHours(1), ""))));
+  }
+
+  @Test
+  void aNodeThatIsFarBehindOrCannotServeIsPassedOver() {
+    assertEquals(
+        "n2",
+        TransferTarget.among(
+            List.of(
+                report("n2", 9_000, Duration.ofSeconds(5), ""),
+                report("n3", 100, DAY, ""),
+                report("n4", 9_000, DAY, "disk_stalled"))));
+    assertNull(TransferTarget.among(List.of(report("n4", 9_000, DAY, "disk_stalled"))));
+  }
+}

@@ -1,0 +1,214 @@
+package io.raftkv.adapters.raft.message;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.Release;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Alarm;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.application.port.log.LeaseRenewer;
+import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.application.trace.TraceParent;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Each message can be read back, and other bytes are refused. */
+final class PeerMessageTest {
+  private static final UUID ID = new UUID(0x0102030405060708L, -2);
+  private static final PeerStatus REPORT =
+      new PeerStatus(
+          "n1",
+          new Release("1.0.0", 1),
+          ID,
+          new Incarnation(new UUID(3, 4), 12),
+          true,
+          "host:7000",
+          new AdvertisedAddresses("[::1]:8080", "[::1]:9090"),
+          "follower",
+          7,
+          100,
+          99,
+          98,
+          5,
+          List.of("n1", "n2"),
+          "",
+          List.of(new PeerStatus.Sample(64, 1, -1), new PeerStatus.Sample(98, 2, 3)),
+          1_800_000_000_000L,
+          6);
+  private static final PeerStatus NOBODY =
+      new PeerStatus(
+          "ä",
+          new Release("", 7),
+          null,
+          Incarnation.initial(ID),
+          false,
+          "",
+          AdvertisedAddresses.NONE,
+          "",
+          -1,
+          -1,
+          -1,
+          0,
+          -1,
+          List.of(),
+          "disk_full",
+          List.of(),
+          0,
+          -1);
+
+  private static final PeerStatus CONDITION =
+      REPORT.with(
+          new NodeCondition(
+              7,
+              1,
+              2,
+              3,
+              -1,
+              5,
+              98,
+              "abcd",
+              List.of(new Alarm("store_full", "the store is full", 9)),
+              List.of("12ab", "34cd")));
+
+  private static final List<PeerMessage> ALL =
+      List.of(
+          new PeerMessage.Forward(ID, List.of(), bytes(1, 2, 3)),
+          new PeerMessage.Forward(
+              ID,
+              List.of(
+                  new RequestTrace("order-17", null, true),
+                  new RequestTrace("a_b.c", new TraceParent(1, 0, -1), true)),
+              bytes(1, 2, 3)),
+          new PeerMessage.ForwardApplied(9, bytes()),
+          new PeerMessage.Refused(Refusal.DISK_FULL),
+          new PeerMessage.Unknown("who knows"),
+          new PeerMessage.NotLeader(),
+          new PeerMessage.ReadIndex(ID, "n2", 8, 77),
+          new PeerMessage.ReadAt(Long.MAX_VALUE),
+          new PeerMessage.TermRequest(ID),
+          new PeerMessage.Term(-1),
+          new PeerMessage.LeaseRequest(
+              ID, new LeaseRenewer.Request(7, List.of(1L, 2L), List.of(Long.MAX_VALUE))),
+          new PeerMessage.LeasesRemain(List.of(1_000L, LeaseRenewer.GONE)),
+          new PeerMessage.AccessChanged(),
+          new PeerMessage.Report(REPORT),
+          new PeerMessage.Report(CONDITION),
+          new PeerMessage.ReportReply(NOBODY, "other_cluster: no"),
+          new PeerMessage.Prepare(ID, "n4", 7, 2),
+          new PeerMessage.Prepared(""),
+          new PeerMessage.Change(ID, PeerMessage.ChangeKind.TRANSFER, "n3", ""),
+          new PeerMessage.Changed(new ChangeReply.Done("n3")),
+          new PeerMessage.Changed(new ChangeReply.NotMember("x", List.of("n1", "n2"))),
+          new PeerMessage.Changed(new ChangeReply.Refused("code", "reason")),
+          new PeerMessage.Changed(new ChangeReply.Unavailable(Refusal.NO_LEADER)),
+          new PeerMessage.Changed(new ChangeReply.Unknown("lost")),
+          new PeerMessage.Leave(ID, "n3"),
+          new PeerMessage.Ack(),
+          new PeerMessage.FetchSnapshot(ID, 12));
+
+  private static PeerMessage.Bytes bytes(int... values) {
+    ByteBuffer buffer = ByteBuffer.allocate(values.length);
+    for (int value : values) {
+      buffer.put((byte) value);
+    }
+    return new PeerMessage.Bytes(buffer.flip());
+  }
+
+  @Test
+  void eachMessageCanBeReadBack() throws MalformedBytesException {
+    for (PeerMessage message : ALL) {
+      assertEquals(message, PeerMessage.of(message.toBytes()));
+    }
+  }
+
+  @Test
+  void messageOfTheWrongLengthIsMalformed() {
+    for (PeerMessage message : ALL) {
+      byte[] whole = message.toBytes();
+      boolean open =
+          message instanceof PeerMessage.Forward || message instanceof PeerMessage.ForwardApplied;
+      if (!open) { // the last field extends to the end of the message
+        byte[] cut = Arrays.copyOf(whole, whole.length - 1);
+        assertThrows(MalformedBytesException.class, () -> PeerMessage.of(cut), message.toString());
+        byte[] longer = Arrays.copyOf(whole, whole.length + 1);
+        assertThrows(MalformedBytesException.class, () -> PeerMessage.of(longer));
+      }
+    }
+  }
+
+  @Test
+  void otherVersionIsReported() {
+    byte[] later = new PeerMessage.Ack().toBytes();
+    later[0] = 2;
+    NewerFormatException fault =
+        assertThrows(NewerFormatException.class, () -> PeerMessage.of(later));
+    assertTrue(
+        String.valueOf(fault.getMessage())
+            .startsWith("a peer's message was written by a newer RaftKV (format 2, "));
+    later[0] = 0;
+    assertThrows(MalformedBytesException.class, () -> PeerMessage.of(later));
+  }
+
+  /** Nodes of two versions meet while a cluster is upgraded. */
+  @Test
+  void fieldsOfALaterVersionAreSkipped() throws MalformedBytesException {
+    byte[] reply = new PeerMessage.ReportReply(REPORT, "no").toBytes();
+    int length = ByteBuffer.wrap(reply).getInt(2);
+    ByteBuffer longer = ByteBuffer.allocate(reply.length + 3);
+    longer.put(reply, 0, 6 + length).put(new byte[] {1, 2, 3}).put(reply, 6 + length, 6);
+    longer.putInt(2, length + 3);
+    assertEquals(new PeerMessage.ReportReply(REPORT, "no"), PeerMessage.of(longer.array()));
+    byte[] refused = new PeerMessage.Refused(Refusal.DISK_FULL).toBytes();
+    refused[refused.length - 1] = 'Y';
+    assertEquals(new PeerMessage.Refused(Refusal.UPGRADING), PeerMessage.of(refused));
+  }
+
+  /**
+   * Older versions wrote no addresses of further APIs, or not even whether there is a condition.
+   */
+  @Test
+  void reportOfAnOlderVersionIsRead() throws MalformedBytesException {
+    byte[] report = new PeerMessage.Report(REPORT).toBytes();
+    for (int missing : new int[] {Integer.BYTES, Integer.BYTES + 1}) {
+      int length = report.length - missing;
+      ByteBuffer older = ByteBuffer.allocate(length).put(report, 0, length);
+      older.putInt(2, older.getInt(2) - missing);
+      assertEquals(new PeerMessage.Report(REPORT), PeerMessage.of(older.array()));
+    }
+  }
+
+  @Test
+  void addressesOfFurtherApisAreReported() throws MalformedBytesException {
+    AdvertisedAddresses clients = REPORT.clients().with(Map.of("other", "[::1]:1234"));
+    PeerMessage.Report report = new PeerMessage.Report(REPORT.with(clients));
+    assertEquals(report, PeerMessage.of(report.toBytes()));
+  }
+
+  @Test
+  void randomBytesAreReadOrRefused() {
+    SplittableRandom random = new SplittableRandom(7);
+    for (int i = 0; i < 20_000; i++) {
+      byte[] bytes = ALL.get(random.nextInt(ALL.size())).toBytes();
+      for (int flips = random.nextInt(4); flips >= 0; flips--) {
+        bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
+      }
+      try {
+        PeerMessage read = PeerMessage.of(bytes);
+        assertEquals(read, PeerMessage.of(read.toBytes()));
+      } catch (MalformedBytesException refused) {
+        // Expected, unless the bytes happen to be another message.
+      }
+    }
+  }
+}

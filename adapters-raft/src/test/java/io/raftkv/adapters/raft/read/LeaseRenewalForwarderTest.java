@@ -1,0 +1,63 @@
+package io.raftkv.adapters.raft.read;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import io.raftkv.adapters.raft.group.CurrentReplica;
+import io.raftkv.adapters.raft.group.ServingState;
+import io.raftkv.adapters.raft.member.Incarnation;
+import io.raftkv.adapters.raft.member.LocalIdentity;
+import io.raftkv.adapters.raft.member.Member;
+import io.raftkv.adapters.raft.peer.PeerCalls;
+import io.raftkv.adapters.raft.replica.Members;
+import io.raftkv.adapters.raft.replica.ReplicaInfo;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.port.log.LeaseRenewer.Request;
+import io.raftkv.application.port.log.LeaseRenewer.Response;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class LeaseRenewalForwarderTest {
+  private static final UUID CLUSTER = new UUID(1, 1);
+  private static final Incarnation INCARNATION = new Incarnation(new UUID(2, 2), 1);
+  private static final Member MEMBER = Member.create("n1", CLUSTER, INCARNATION);
+
+  private static Member.Peer peer(int format) {
+    return new Member.Peer(INCARNATION, format);
+  }
+
+  /**
+   * A version without leases cannot read the question, and the call fails.
+   *
+   * @param format the newest format that the leader can read; 0 if it is not known yet
+   */
+  @ParameterizedTest
+  @CsvSource({"0, NO_LEADER", "1, UPGRADING", "2, NO_LEADER"})
+  void leaderWithoutAnswerIsToldByItsVersion(int format, Refusal why) {
+    LocalIdentity identity = mock();
+    when(identity.clusterId()).thenReturn(CLUSTER);
+    when(identity.member()).thenReturn(format == 0 ? MEMBER : MEMBER.withPeer("n2", peer(format)));
+    CurrentReplica current = mock();
+    Members members = new Members(Map.of("n1", "a1", "n2", "a2"), Map.of(), 0);
+    when(current.info())
+        .thenReturn(new ReplicaInfo(false, false, "follower", "n2", 1, 1, 1, 1, 0, members));
+    PeerCalls peers = mock();
+    when(peers.call(eq("a2"), any(), any()))
+        .thenReturn(CompletableFuture.failedFuture(new IOException("unknown message")));
+    LeaseRenewalForwarder leases =
+        new LeaseRenewalForwarder(
+            identity, new ServingState(""), current, peers, mock(), Duration.ofSeconds(1));
+    assertEquals(
+        new Response.Refused(why),
+        leases.ask(new Request(Long.MAX_VALUE, List.of(7L), List.of())).join());
+  }
+}

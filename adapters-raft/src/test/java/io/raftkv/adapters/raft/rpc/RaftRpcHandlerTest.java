@@ -1,0 +1,244 @@
+package io.raftkv.adapters.raft.rpc;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+import static org.mockito.Mockito.withSettings;
+
+import io.raftkv.adapters.raft.log.StoredEntries;
+import io.raftkv.adapters.raft.peer.PeerPair;
+import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannel;
+import io.raftkv.adapters.raft.peer.legacy.LegacyGrpcChannels;
+import io.raftkv.testkit.keys.InvertingCipher;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Raft's messages reach the replica of their group in an order that it can bear, and its answers
+ * leave the node only when they are true.
+ */
+final class RaftRpcHandlerTest {
+  private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(3, 4));
+  private static final long SECONDS = 30;
+  private static final long TERM = 2;
+  private static final long ENTRY = 7;
+
+  private final PeerPair nodes = new PeerPair();
+  private final LegacyGrpcChannels grpc = new LegacyGrpcChannels(null);
+  private final PeerGroups groups = new PeerGroups();
+  private final RaftServer server = mock(RaftServer.class);
+  private final AtomicLong callIds = new AtomicLong();
+  private final AtomicLong term = new AtomicLong(TERM);
+  private final AtomicLong flushIndex = new AtomicLong(ENTRY);
+  private final AtomicInteger looksAtDisk = new AtomicInteger();
+  private final AtomicInteger calls = new AtomicInteger();
+  private final AtomicInteger callsAtOnce = new AtomicInteger();
+  private final AtomicInteger mostAtOnce = new AtomicInteger();
+  private volatile CountDownLatch firstMayGoOn = new CountDownLatch(0);
+
+  enum Transport {
+    FRAMES,
+    GRPC
+  }
+
+  @BeforeEach
+  void open() throws IOException {
+    RaftServer.Division division =
+        mock(
+            RaftServer.Division.class,
+            withSettings().extraInterfaces(RaftServerAsynchronousProtocol.class));
+    DivisionInfo info = mock(DivisionInfo.class);
+    when(info.getCurrentTerm()).thenAnswer(_ -> term.get());
+    when(division.getInfo()).thenReturn(info);
+    when(((RaftServerAsynchronousProtocol) division).appendEntriesAsync(any()))
+        .thenAnswer(call -> take(CompletableFuture.completedFuture(success(call.getArgument(0)))));
+    when(server.requestVote(any()))
+        .thenAnswer(_ -> take(RequestVoteReplyProto.getDefaultInstance()));
+    groups.add("", mock(PeerHandler.class));
+    groups.open(
+        "",
+        GROUP,
+        server,
+        division,
+        new StoredEntries(InvertingCipher.NONE),
+        () -> {
+          looksAtDisk.incrementAndGet();
+          return flushIndex.get();
+        });
+    nodes.serve(groups, null);
+  }
+
+  @AfterEach
+  void close() {
+    firstMayGoOn.countDown();
+    grpc.close();
+    nodes.close();
+  }
+
+  /** Stands for a replica that has checked the term and is about to act on the message. */
+  private <T> T take(T answer) throws InterruptedException {
+    mostAtOnce.accumulateAndGet(callsAtOnce.incrementAndGet(), Math::max);
+    if (calls.incrementAndGet() == 1) {
+      assertTrue(firstMayGoOn.await(SECONDS, TimeUnit.SECONDS));
+    }
+    callsAtOnce.decrementAndGet();
+    return answer;
+  }
+
+  /** Returns what Ratis answers at once if it has the entries in memory. */
+  private static AppendEntriesReplyProto success(AppendEntriesRequestProto request) {
+    return AppendEntriesReplyProto.newBuilder()
+        .setServerReply(
+            RaftRpcReplyProto.newBuilder().setCallId(request.getServerRequest().getCallId()))
+        .setResult(AppendResult.SUCCESS)
+        .setMatchIndex(request.getEntriesCount() == 0 ? -1 : ENTRY)
+        .build();
+  }
+
+  private PeerChannel connect(Transport transport) {
+    return transport == Transport.GRPC
+        ? new LegacyGrpcChannel(nodes.address(), grpc)
+        : nodes.connections(null).to(nodes.address());
+  }
+
+  private RaftRpcRequestProto.Builder header() {
+    return RaftRpcRequestProto.newBuilder()
+        .setCallId(callIds.incrementAndGet())
+        .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(GROUP.toByteString()));
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> append(PeerChannel line, boolean withEntry) {
+    var request =
+        AppendEntriesRequestProto.newBuilder().setServerRequest(header()).setLeaderTerm(TERM);
+    if (withEntry) {
+      request.addEntries(LogEntryProto.newBuilder().setTerm(TERM).setIndex(ENTRY));
+    }
+    CompletableFuture<AppendEntriesReplyProto> answer = new CompletableFuture<>();
+    line.append(
+        request.build(),
+        (reply, fault) -> {
+          if (reply == null) {
+            answer.completeExceptionally(fault);
+          } else {
+            answer.complete(reply);
+          }
+        });
+    return answer;
+  }
+
+  private static void await(BooleanSupplier condition) {
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS);
+    while (!condition.getAsBoolean()) {
+      assertTrue(System.nanoTime() < deadline, "timed out");
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  private CompletableFuture<?> beginAppendThatHangs(Transport transport) {
+    firstMayGoOn = new CountDownLatch(1);
+    CompletableFuture<?> first = append(connect(transport), true);
+    await(() -> calls.get() == 1);
+    return first;
+  }
+
+  private void assertOneAfterTheOther(CompletableFuture<?> first, CompletableFuture<?> second)
+      throws Exception {
+    GuardedReplica replica = (GuardedReplica) Objects.requireNonNull(groups.replica(GROUP));
+    await(() -> replica.hasQueuedMessages() || second.isDone());
+    firstMayGoOn.countDown();
+    first.get(SECONDS, TimeUnit.SECONDS);
+    second.get(SECONDS, TimeUnit.SECONDS);
+    assertEquals(2, calls.get());
+    assertEquals(1, mostAtOnce.get());
+  }
+
+  /** Two nodes take themselves for the leader for a moment, for example after one was paused. */
+  @ParameterizedTest
+  @EnumSource
+  void appendsOfTwoLeadersComeOneAfterTheOther(Transport transport) throws Exception {
+    assertOneAfterTheOther(
+        beginAppendThatHangs(transport), append(connect(Transport.FRAMES), true));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aVoteWaitsForTheEndOfAnAppend(Transport transport) throws Exception {
+    var vote = RequestVoteRequestProto.newBuilder().setServerRequest(header()).build();
+    assertOneAfterTheOther(
+        beginAppendThatHangs(transport),
+        connect(transport).requestVote(vote, Duration.ofSeconds(SECONDS)));
+  }
+
+  private CompletableFuture<AppendEntriesReplyProto> repeatUnflushedEntry(PeerChannel line) {
+    flushIndex.set(ENTRY - 1);
+    var repeated = append(line, true);
+    await(() -> looksAtDisk.get() > 2 || repeated.isDone());
+    assertFalse(repeated.isDone(), "an entry that is on no disk got an answer");
+    return repeated;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRepeatedEntryIsConfirmedOnceItIsOnDiskAndHeartbeatsPass(Transport transport)
+      throws Exception {
+    PeerChannel line = connect(transport);
+    var repeated = repeatUnflushedEntry(line);
+    assertEquals(-1, append(line, false).get(SECONDS, TimeUnit.SECONDS).getMatchIndex());
+    assertFalse(repeated.isDone());
+
+    flushIndex.set(ENTRY);
+    AppendEntriesReplyProto reply = repeated.get(SECONDS, TimeUnit.SECONDS);
+    assertEquals(AppendResult.SUCCESS, reply.getResult());
+    assertEquals(ENTRY, reply.getMatchIndex());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void theFlushOfALaterLeadersEntryConfirmsNothing(Transport transport) throws Exception {
+    var repeated = repeatUnflushedEntry(connect(transport));
+    term.incrementAndGet();
+    flushIndex.set(ENTRY);
+    AppendEntriesReplyProto reply = repeated.get(SECONDS, TimeUnit.SECONDS);
+    assertEquals(AppendResult.NOT_LEADER, reply.getResult());
+    assertEquals(TERM + 1, reply.getTerm());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aReplicaThatClosesEndsTheWait(Transport transport) {
+    var repeated = repeatUnflushedEntry(connect(transport));
+    groups.close(server);
+    assertThrows(ExecutionException.class, () -> repeated.get(SECONDS, TimeUnit.SECONDS));
+  }
+}

@@ -1,0 +1,53 @@
+package io.raftkv.adapters.storage.offline.inspect;
+
+import io.raftkv.adapters.storage.offline.SnapshotSummary;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.lease.Lease;
+
+/**
+ * The receiver of a dump, which gets records and keys in the order in which the files hold them.
+ */
+public interface DumpSink {
+  /**
+   * Called before the records of a segment.
+   *
+   * @param file the path of the segment
+   */
+  void segment(String file);
+
+  /**
+   * Receives a record.
+   *
+   * @param offset the offset of the record in the segment
+   * @param durableIndex the last entry that was known to be synced when the record was written
+   */
+  void record(LogEntry entry, long offset, long durableIndex);
+
+  /**
+   * Called before the keys of a snapshot.
+   *
+   * @param file the path of the snapshot
+   */
+  void snapshot(String file, SnapshotSummary summary);
+
+  /** Receives a lease. All leases of a snapshot come before its keys. */
+  void lease(Lease lease);
+
+  /**
+   * Receives a key.
+   *
+   * @param deadlineMillis the time when the key expires; {@link Command#NO_DEADLINE} means never
+   * @param lease the lease to which the key is attached; {@link Command#NO_LEASE} means none
+   */
+  void key(
+      Key key,
+      Value value,
+      long version,
+      long createRevision,
+      long modRevision,
+      long deadlineMillis,
+      long lease);
+}

@@ -1,0 +1,142 @@
+package io.raftkv.adapters.storage.offline.inspect;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
+import io.raftkv.adapters.storage.recovery.DataFolderNames;
+import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.OfflineMember;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Verifies all files of a cluster node and lists the damage. */
+public final class MemberVerifier {
+  private final List<String> damage = new ArrayList<>();
+  private final List<FileReport> snapshots = new ArrayList<>();
+  private long covered;
+
+  private MemberVerifier() {}
+
+  /** The result of a verification. */
+  public sealed interface Result {
+    /** The data folder belongs to no cluster. */
+    record NoMember() implements Result {}
+
+    /** The folder cannot be verified. The reason says why, and what to do. */
+    record Unusable(String reason) implements Result {}
+
+    /** All readable files were verified. */
+    record Verified(MemberReport report) implements Result {}
+  }
+
+  /**
+   * Verifies the node, and changes nothing.
+   *
+   * @throws IOException if the folders or the node's identity cannot be read
+   */
+  public static Result of(Path dataFolder, DataKeys keys, OfflineMember member, Progress progress)
+      throws IOException {
+    try {
+      OfflineMember.Identity identity = member.identity();
+      return identity == null
+          ? new Result.NoMember()
+          : of(dataFolder, keys, identity, member, progress);
+    } catch (UnreadableBytesException e) {
+      return new Result.Unusable(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Result of(
+      Path dataFolder,
+      DataKeys keys,
+      OfflineMember.Identity identity,
+      OfflineMember member,
+      Progress progress)
+      throws IOException, UnreadableBytesException {
+    return switch (OfflineFolder.open(dataFolder, keys, progress)) {
+      case OfflineFolder.Result.Unusable(String reason) -> new Result.Unusable(reason);
+      case OfflineFolder.Result.Opened(OfflineFolder folder) -> {
+        try (folder) {
+          yield new Result.Verified(
+              new MemberVerifier().verify(dataFolder, folder, identity, member, progress));
+        }
+      }
+    };
+  }
+
+  private MemberReport verify(
+      Path dataFolder,
+      OfflineFolder folder,
+      OfflineMember.Identity identity,
+      OfflineMember member,
+      Progress progress)
+      throws IOException, UnreadableBytesException {
+    SnapshotFolder stored = new SnapshotFolder(folder.snapshots());
+    FileReports reports = new FileReports(folder.log(), folder.snapshots(), stored, progress);
+    for (SnapshotFolder.Stored one : stored.newestFirst()) {
+      FileReport report = reports.of(one);
+      snapshots.add(report);
+      switch (report) {
+        case FileReport.Snapshot sound -> covered = Math.max(covered, sound.summary().index());
+        case FileReport.Damaged(String file, long offset, String what, _) ->
+            damage.add(file + " is corrupt at offset " + offset + ": " + what);
+        case FileReport.Unreadable(String file, String why) ->
+            damage.add(file + " cannot be read: " + why);
+        case FileReport.Segment _ -> throw new IllegalStateException("a snapshot is no segment");
+      }
+    }
+    OfflineMember.Log log = member.read(covered, entry -> {});
+    String refusal = member.objection();
+    if (refusal == null) {
+      refusal = strayLog(dataFolder, folder.log());
+    }
+    String wrong = damageIn(log);
+    if (wrong != null) {
+      damage.add(wrong);
+      refusal = refusal == null ? wrong : refusal;
+    }
+    if (log instanceof OfflineMember.Log.Sound sound && sound.hasLostItsEnd(covered)) {
+      damage.add(
+          "the log ends with entry "
+              + sound.last()
+              + ", and this node had acknowledged entry "
+              + sound.acknowledged()
+              + ": its end is damaged or lost, and the node gets it from the others");
+    }
+    return new MemberReport(
+        identity,
+        snapshots,
+        log,
+        damage,
+        StrayFiles.notes(folder.log(), folder.snapshots()),
+        covered,
+        refusal);
+  }
+
+  private static @Nullable String strayLog(Path dataFolder, Folder log) throws IOException {
+    return log.list().stream().allMatch(DataFolderNames.LOCK::equals)
+        ? null
+        : dataFolder + " holds the log of a standalone server besides";
+  }
+
+  private @Nullable String damageIn(OfflineMember.Log log) {
+    return switch (log) {
+      case OfflineMember.Log.Missing _ -> null; // objection() tells if that is a fault
+      case OfflineMember.Log.Damaged(String what) -> what;
+      case OfflineMember.Log.Sound(String folder, long first, long last, _, _, _) ->
+          last >= first && first > covered + 1
+              ? "entries "
+                  + (covered + 1)
+                  + " to "
+                  + (first - 1)
+                  + " are neither in a sound snapshot nor in "
+                  + folder
+              : null;
+    };
+  }
+}

@@ -1,0 +1,255 @@
+package io.raftkv.adapters.storage.offline.restore;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.disk.Folder;
+import io.raftkv.adapters.storage.disk.NioFolder;
+import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.folder.OfflineFolder;
+import io.raftkv.adapters.storage.offline.folder.ReadOnlyFolder;
+import io.raftkv.adapters.storage.recovery.DataFolderNames;
+import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
+import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.hash.AppliedState;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares one node's folders as the start of a new cluster, when the quorum of the old cluster is
+ * lost for good. A new snapshot holds the newest state that the node has, including entries that
+ * the old cluster may never have committed. The log and the node's identity are moved aside.
+ *
+ * <p>A power failure leaves one of three states: the node is unchanged; or no server starts with
+ * it, and repeating the recovery finishes the work; or the folder is ready.
+ */
+public final class QuorumRecovery {
+  private final Path dataFolder;
+  private final DataKeys keys;
+  private final OfflineMember member;
+  private final SeedState state;
+  private final boolean takesShards;
+  private final List<SnapshotFolder.Stored> bad = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
+
+  private QuorumRecovery(
+      Path dataFolder, DataKeys keys, OfflineMember member, SeedState state, boolean takesShards) {
+    this.state = state;
+    this.takesShards = takesShards;
+    this.dataFolder = dataFolder;
+    this.keys = keys;
+    this.member = member;
+  }
+
+  /** The result of a recovery. */
+  public sealed interface Result {
+    /** The recovery was refused. The reason says why, and what to do. */
+    record Refused(String reason) implements Result {}
+
+    /**
+     * The state was found. Unless this was a dry run, the folder is ready.
+     *
+     * @param kept the new places of the files; null after a dry run
+     */
+    record Recovered(Report report, @Nullable Kept kept) implements Result {}
+  }
+
+  /**
+   * The data of the node.
+   *
+   * @param snapshotIndex the last entry in the newest sound snapshot; 0 without one
+   * @param beyond the number of log entries after that snapshot
+   * @param directory the users, API keys and revoked tokens in the state
+   * @param notes a line for everything else worth knowing
+   */
+  public record Report(
+      OfflineMember.Identity identity,
+      long snapshotIndex,
+      OfflineMember.Log.Sound log,
+      long beyond,
+      AppliedState state,
+      AuthState directory,
+      List<String> notes) {
+    /** Copies the list. */
+    public Report {
+      notes = List.copyOf(notes);
+    }
+  }
+
+  /** The paths of the new snapshot and of the files that were moved aside. */
+  public record Kept(String snapshot, String logAside, String identityAside) {}
+
+  /**
+   * Recovers the data of a node.
+   *
+   * @param dryRun whether to report only and change nothing
+   * @throws IOException if a file cannot be read, or if the disk fails or is full
+   */
+  public static Result of(
+      Path dataFolder, DataKeys keys, OfflineMember member, boolean dryRun, Progress progress)
+      throws IOException {
+    try {
+      return recover(
+          new QuorumRecovery(dataFolder, keys, member, new SeedState(), false), dryRun, progress);
+    } catch (UnreadableBytesException e) {
+      return new Result.Refused(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Loads the newest state of any group, and changes no file. */
+  static Result read(Path dataFolder, DataKeys keys, OfflineMember member, SeedState into)
+      throws IOException {
+    try {
+      return recover(new QuorumRecovery(dataFolder, keys, member, into, true), true, Progress.NONE);
+    } catch (UnreadableBytesException e) {
+      return new Result.Refused(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Result recover(QuorumRecovery node, boolean dryRun, Progress progress)
+      throws IOException, UnreadableBytesException {
+    Path dataFolder = node.dataFolder;
+    String objection = OfflineFolder.objection(dataFolder);
+    if (objection != null) {
+      return new Result.Refused(objection);
+    }
+    OfflineMember.Identity identity = node.member.identity();
+    if (identity == null) {
+      return new Result.Refused(
+          dataFolder
+              + " belongs to no node of a cluster: there is no "
+              + DataFolderNames.MEMBER
+              + " in it; a server alone starts with it, raftkv migrate makes it the first of a"
+              + " cluster, and what was recovered or restored starts with raft.bootstrap");
+    }
+    Path log = dataFolder.resolve(DataFolderNames.LOG);
+    NioFolder lockFolder = dryRun ? NioFolder.existing(log) : NioFolder.at(log);
+    try (Closeable lock =
+        dryRun
+            ? lockFolder.tryShare(DataFolderNames.LOCK)
+            : lockFolder.tryLock(DataFolderNames.LOCK)) {
+      return lock == null
+          ? new Result.Refused(
+              dataFolder + " is in use by a running server; stop that first: kill -TERM, and wait")
+          : node.run(identity, dryRun, progress);
+    }
+  }
+
+  private Result run(OfflineMember.Identity identity, boolean dryRun, Progress progress)
+      throws IOException, UnreadableBytesException {
+    Path path = dataFolder.resolve(DataFolderNames.SNAPSHOTS);
+    Folder read =
+        new ReadOnlyFolder(NioFolder.existing(path, keys), Files.isDirectory(path), progress);
+    SnapshotFolder snapshots = new SnapshotFolder(read);
+    long covered = load(snapshots, progress);
+    return switch (member.read(covered, entry -> state.state().apply(entry))) {
+      case OfflineMember.Log.Missing(String folder) ->
+          refused(
+              "the log of node "
+                  + identity.nodeId()
+                  + " is not in "
+                  + folder
+                  + ": give the folder that the node has as raft.raft_dir by --raft-dir");
+      case OfflineMember.Log.Damaged(String what) ->
+          refused(
+              what
+                  + ": recover another node of the cluster, or restore a snapshot or backup into a"
+                  + " new folder");
+      case OfflineMember.Log.Sound log -> {
+        String missing = missing(log, covered);
+        if (missing != null) {
+          yield refused(missing);
+        }
+        if (!takesShards
+            && !(state.territory().shards().isEmpty() && state.territory().held().isAll())) {
+          yield refused(
+              "the store has shards, and one node may lack some: run raftkv recover --to-backup FILE with the data folders of all nodes that are left, and restore that file");
+        }
+        Report report =
+            new Report(
+                identity,
+                covered,
+                log,
+                Math.max(0, log.last() - Math.max(covered, log.first() - 1)),
+                state.view(),
+                state.directory(),
+                notes);
+        yield new Result.Recovered(report, dryRun ? null : writeSeed());
+      }
+    };
+  }
+
+  private static Result.Refused refused(String reason) {
+    return new Result.Refused(reason + "; nothing was changed");
+  }
+
+  /**
+   * Loads the newest sound snapshot. Returns the index of its last entry, or 0 without a snapshot.
+   */
+  private long load(SnapshotFolder snapshots, Progress progress)
+      throws IOException, UnreadableBytesException {
+    for (SnapshotFolder.Stored stored : snapshots.newestFirst()) {
+      try {
+        progress.expect(snapshots.bytes(stored));
+        return state.target().load(snapshots, stored).view().appliedIndex();
+      } catch (MalformedSnapshotException e) {
+        bad.add(stored);
+        notes.add(snapshots.describe(stored) + " is corrupt " + e.getMessage());
+      }
+    }
+    return 0;
+  }
+
+  /**
+   * Returns which entries are neither in a snapshot nor in the log, or null if none are missing.
+   */
+  private @Nullable String missing(OfflineMember.Log.Sound log, long covered) {
+    long reached = Math.max(covered, log.last());
+    if (log.last() >= log.first() && log.first() > covered + 1) {
+      return gap(covered + 1, log.first() - 1, log);
+    }
+    for (SnapshotFolder.Stored stored : bad) {
+      if (stored.index() > reached) { // the log once reached the snapshot's index
+        return gap(reached + 1, stored.index(), log);
+      }
+    }
+    return state.view().appliedIndex() == 0
+        ? "the node has no data: neither a snapshot nor a write in " + log.folder()
+        : null;
+  }
+
+  private String gap(long from, long to, OfflineMember.Log.Sound log) {
+    String also = notes.isEmpty() ? "" : "; " + String.join("; ", notes);
+    return "entries "
+        + from
+        + " to "
+        + to
+        + " are neither in a sound snapshot nor in "
+        + log.folder()
+        + also;
+  }
+
+  /**
+   * Writes the snapshot and moves the other files aside. The order makes an interruption harmless;
+   * see the class description.
+   */
+  private Kept writeSeed() throws IOException {
+    SnapshotFolder snapshots =
+        new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), keys));
+    for (SnapshotFolder.Stored damaged : bad) {
+      snapshots.setAside(damaged);
+    }
+    snapshots.removeUnfinished();
+    SnapshotFolder.Stored stored =
+        state.write(
+            snapshots,
+            (image, nowMillis) -> snapshots.writeSeed(image, nowMillis, member::setLogAside));
+    return new Kept(snapshots.describe(stored), member.setLogAside(), member.setIdentityAside());
+  }
+}

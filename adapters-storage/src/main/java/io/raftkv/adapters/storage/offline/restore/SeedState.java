@@ -1,0 +1,72 @@
+package io.raftkv.adapters.storage.offline.restore;
+
+import io.raftkv.adapters.storage.recovery.RecoveryTarget;
+import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.ownership.ShardOwnership;
+import io.raftkv.domain.snapshot.StateCheck;
+import io.raftkv.domain.snapshot.StateImage;
+import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.StateMachine;
+import java.io.IOException;
+
+/** The state of a data folder, written as a seed: the snapshot that a new log starts from. */
+final class SeedState {
+  private final StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);
+  private final ReplicatedState state = ReplicatedState.of(machine);
+
+  /** Returns the state that a recovery fills. */
+  ReplicatedState state() {
+    return state;
+  }
+
+  RecoveryTarget target() {
+    return RecoveryTarget.of(state);
+  }
+
+  ShardOwnership territory() {
+    return machine.territory();
+  }
+
+  AppliedState view() {
+    return machine.view();
+  }
+
+  /** Returns the users and API keys of the state. */
+  AuthState directory() {
+    return machine.directory();
+  }
+
+  /** A way to write the state as a snapshot. */
+  interface ImageWriter {
+    SnapshotFolder.Written write(StateImage image, long nowMillis) throws IOException;
+  }
+
+  /**
+   * Writes the snapshot and verifies it by reading it.
+   *
+   * @throws IOException if the disk fails or is full, or if it returns other data
+   */
+  SnapshotFolder.Stored write(SnapshotFolder snapshots, ImageWriter writer) throws IOException {
+    SnapshotFolder.Stored stored;
+    try (StateImage image = machine.image()) {
+      stored = writer.write(image, System.currentTimeMillis()).stored();
+    }
+    try {
+      SnapshotHeader read = snapshots.load(stored, new StateCheck());
+      if (!read.view().hash().equals(view().hash())) {
+        throw new IOException(snapshots.describe(stored) + " holds another state than was written");
+      }
+    } catch (MalformedBytesException e) {
+      throw new IOException(
+          snapshots.describe(stored) + " was written and cannot be read again: " + e.getMessage(),
+          e);
+    }
+    return stored;
+  }
+}

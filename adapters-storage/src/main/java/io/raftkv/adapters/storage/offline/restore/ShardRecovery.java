@@ -1,0 +1,270 @@
+package io.raftkv.adapters.storage.offline.restore;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.disk.DiskFile;
+import io.raftkv.adapters.storage.disk.DiskOutputStream;
+import io.raftkv.adapters.storage.disk.NioFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotWriter;
+import io.raftkv.application.port.log.OfflineMember;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.ownership.ShardOwnership;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardMap;
+import io.raftkv.domain.shard.TxnIntent;
+import io.raftkv.domain.snapshot.MergedState;
+import io.raftkv.domain.snapshot.StateImage;
+import io.raftkv.domain.snapshot.StateMetadata;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes a backup from the folders of the nodes that are left of a cluster with shards. Each group
+ * is taken from its newest replica, with entries that may never have been committed. One group at a
+ * time is in memory. The folders are only read. For one thread.
+ */
+public final class ShardRecovery {
+  private static final String WHOLE = "backup.rkv";
+  private static final Comparator<Replica> BY_AGE =
+      Comparator.comparingLong((Replica replica) -> replica.view().appliedTerm())
+          .thenComparingLong(replica -> replica.view().appliedIndex());
+
+  private final Map<Long, Replica> newest = new TreeMap<>();
+  private final List<String> notes = new ArrayList<>();
+  private @Nullable String clusterId;
+
+  private record Replica(
+      long group,
+      Path folder,
+      DataKeys keys,
+      OfflineMember member,
+      AppliedState view,
+      ShardOwnership territory) {}
+
+  /**
+   * Keys that no folder has.
+   *
+   * @param shard null for keys of the first group
+   */
+  public record Gap(KeyRange range, @Nullable Shard shard) {}
+
+  /** Creates a recovery that has read no replica yet. */
+  public ShardRecovery() {}
+
+  /**
+   * Reads a replica. A shard's replica that cannot be used is left out, with a note.
+   *
+   * @param group the id of the shard; 0 for the first group
+   * @return why the node's folders must not be used; null if they may
+   */
+  public @Nullable String add(long group, Path folder, DataKeys keys, OfflineMember member)
+      throws IOException {
+    SeedState state = new SeedState();
+    switch (QuorumRecovery.read(folder, keys, member, state)) {
+      case QuorumRecovery.Result.Refused(String reason) -> {
+        if (group == 0) {
+          return reason;
+        }
+        notes.add("note: " + folder + " is left out: " + reason);
+      }
+      case QuorumRecovery.Result.Recovered(QuorumRecovery.Report report, _) -> {
+        if (group == 0) {
+          if (clusterId != null && !clusterId.equals(report.identity().clusterId())) {
+            return folder + " belongs to another cluster than the folders before it; leave it out";
+          }
+          clusterId = report.identity().clusterId();
+        }
+        report.notes().forEach(note -> notes.add("note: " + note));
+        if (group == 0 || !state.territory().isUndivided()) { // else it has never had keys
+          newest.merge(
+              group,
+              new Replica(group, folder, keys, member, state.view(), state.territory()),
+              BinaryOperator.maxBy(BY_AGE));
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Returns a line for each replica that was chosen, and for everything else worth knowing. */
+  public List<String> describe() {
+    List<String> lines = new ArrayList<>(notes);
+    for (Replica replica : newest.values()) {
+      lines.add(
+          "shard "
+              + replica.group()
+              + ": revision "
+              + replica.view().revision()
+              + " (entry "
+              + replica.view().appliedIndex()
+              + ") from "
+              + replica.folder());
+    }
+    sources()
+        .forEach(
+            (group, ranges) -> {
+              for (Shard shard : map().live()) {
+                if (shard.id() != group && !ranges.intersect(shard.range()).isEmpty()) {
+                  lines.add(
+                      "note: keys of shard "
+                          + shard.id()
+                          + " come from shard "
+                          + group
+                          + ", which had them at another time; they may be outdated or incomplete");
+                }
+              }
+            });
+    return lines;
+  }
+
+  private ShardMap map() {
+    return Objects.requireNonNull(newest.get(0L)).territory().map();
+  }
+
+  /** Returns the keys to take from each group. If two serve a key, the later move decides. */
+  private Map<Long, KeyRanges> sources() {
+    Map<Long, KeyRanges> sources = new TreeMap<>();
+    List<Replica> replicas = new ArrayList<>(newest.values());
+    replicas.sort(Comparator.comparingLong(replica -> -replica.territory().attempt()));
+    for (Replica replica : replicas) {
+      sources.put(replica.group(), replica.territory().held().and(rest(sources)));
+    }
+    for (Shard shard : map().live()) {
+      Replica source = newest.get(shard.source());
+      // Between the last two steps of a move no group serves the keys, but the source has them all.
+      if (shard.isMoving()
+          && source != null
+          && source.territory().attempt() == shard.attempt()
+          && newest.containsKey(shard.target())) {
+        sources.merge(
+            source.group(), KeyRanges.of(rest(sources).intersect(shard.range())), KeyRanges::or);
+      }
+    }
+    return sources;
+  }
+
+  private static KeyRanges rest(Map<Long, KeyRanges> taken) {
+    KeyRanges rest = KeyRanges.ALL;
+    for (KeyRange range :
+        KeyRanges.of(taken.values().stream().flatMap(ranges -> ranges.parts().stream()).toList())
+            .parts()) {
+      rest = rest.without(range);
+    }
+    return rest;
+  }
+
+  /** Returns the keys that the backup will lack. */
+  public List<Gap> gaps() {
+    KeyRanges rest = rest(sources());
+    List<Gap> gaps = new ArrayList<>();
+    for (Shard shard : map().live()) {
+      rest.intersect(shard.range()).forEach(range -> gaps.add(new Gap(range, shard)));
+      rest = rest.without(shard.range());
+    }
+    rest.parts().forEach(range -> gaps.add(new Gap(range, null)));
+    return gaps;
+  }
+
+  /** Writes the backup, which gets its name once it is whole. Returns the number of its keys. */
+  public long write(Path file) throws IOException {
+    Path parent = Objects.requireNonNull(file.toAbsolutePath().getParent());
+    try (WorkFolder work = new WorkFolder(Files.createTempDirectory(parent, "raftkv-recover-"))) {
+      List<SpooledKeys> keys = new ArrayList<>();
+      StateMetadata frame = null;
+      for (Map.Entry<Long, KeyRanges> source : sources().entrySet()) {
+        try (StateImage image = settled(Objects.requireNonNull(newest.get(source.getKey())))) {
+          frame = source.getKey() == 0 ? StateMetadata.forBackup(image) : frame;
+          source.getValue().parts().forEach(range -> keys.add(spool(work, image, range)));
+        }
+      }
+      MergedState state = new MergedState(Objects.requireNonNull(frame), keys);
+      Path whole = work.path().resolve(WHOLE);
+      try (DiskFile disk = NioFolder.existing(work.path()).create(WHOLE)) {
+        try (OutputStream out = keysOfBackup().encryptBackup(DiskOutputStream.to(disk))) {
+          var _ =
+              SnapshotWriter.write(state, System.currentTimeMillis(), SnapshotWriter.Sink.of(out));
+        }
+        disk.sync();
+      }
+      if (whole.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        Files.setPosixFilePermissions(whole, PosixFilePermissions.fromString("rw-------"));
+      }
+      Files.move(whole, file);
+      NioFolder.existing(parent).sync();
+      return state.view().keys();
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  /** Returns keys that encrypt the backup if any of its data were encrypted. */
+  private DataKeys keysOfBackup() {
+    return newest.values().stream()
+        .map(Replica::keys)
+        .filter(DataKeys::encrypts)
+        .findFirst()
+        .orElseGet(DataKeys::none);
+  }
+
+  private static SpooledKeys spool(WorkFolder work, StateImage image, KeyRange range) {
+    try (SpooledKeys keys = new SpooledKeys(work, range, image.revision())) {
+      image.scan(
+          range,
+          entry -> {
+            keys.add(entry.key(), entry.versioned());
+            return true;
+          });
+      return keys;
+    }
+  }
+
+  /** Loads a group, and finishes the transactions that other groups have committed. */
+  private StateImage settled(Replica replica) throws IOException {
+    SeedState state = new SeedState();
+    if (QuorumRecovery.read(replica.folder(), replica.keys(), replica.member(), state)
+        instanceof QuorumRecovery.Result.Refused(String reason)) {
+      throw new IOException(reason);
+    }
+    List<Command> owed = new ArrayList<>();
+    for (Replica home : newest.values()) {
+      for (TxnIntent claim : home.territory().claims().open()) {
+        claim.owed().stream()
+            .filter(share -> share.group() == replica.group())
+            .forEach(
+                share ->
+                    owed.add(
+                        new Command.TwoPhaseOp(
+                            new TwoPhaseCommand.Resolve(claim.id(), share.edits()))));
+      }
+    }
+    if (!owed.isEmpty()) {
+      AppliedState view = state.view();
+      var _ =
+          state
+              .state()
+              .apply(
+                  new LogEntry(
+                      view.appliedTerm(),
+                      view.appliedIndex() + 1,
+                      new CommandBatch(view.clockMillis(), owed)));
+    }
+    return state.state().image();
+  }
+}

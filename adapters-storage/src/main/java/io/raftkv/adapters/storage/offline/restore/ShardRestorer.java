@@ -1,0 +1,230 @@
+package io.raftkv.adapters.storage.offline.restore;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.disk.NioFolder;
+import io.raftkv.adapters.storage.member.InitialMembersFile;
+import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.SnapshotSummary;
+import io.raftkv.adapters.storage.recovery.DataFolderNames;
+import io.raftkv.adapters.storage.snapshot.MalformedSnapshotException;
+import io.raftkv.adapters.storage.snapshot.SnapshotFolder;
+import io.raftkv.adapters.storage.snapshot.SnapshotHeader;
+import io.raftkv.adapters.storage.snapshot.SnapshotReader;
+import io.raftkv.application.port.UnreadableBytesException;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.ownership.SnapshotShards;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.snapshot.MergedState;
+import io.raftkv.domain.snapshot.StateMetadata;
+import java.io.BufferedInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates a data folder from a backup with shards: one plain store, or one node's part of a
+ * cluster. The snapshot of the first group is written last, so a folder that has it is complete.
+ */
+public final class ShardRestorer {
+  private final SortedBackup backup;
+  private final SnapshotHeader header;
+  private final DataKeys dataKeys;
+
+  /** A test of one group's keys. */
+  @FunctionalInterface
+  public interface Trial {
+    /** Tests the data folder of a standalone server, which must have the expected state. */
+    void run(Path dataFolder, SnapshotSummary expected) throws IOException;
+  }
+
+  private interface Use {
+    Restorer.Result of(ShardRestorer read) throws IOException;
+  }
+
+  private ShardRestorer(SortedBackup backup, SnapshotHeader header, DataKeys dataKeys) {
+    this.dataKeys = dataKeys;
+    this.backup = backup;
+    this.header = header;
+  }
+
+  /** Returns whether the backup needs this kind of restore. The stream stays where it is. */
+  public static boolean isFor(BufferedInputStream backup) throws IOException {
+    return SnapshotReader.hasShards(backup);
+  }
+
+  /** Returns why a snapshot that lacks keys of its store cannot be restored. */
+  public static String partial(String from) {
+    return from
+        + " is the snapshot of one group, and lacks the keys of other shards; use a backup, or make one from the nodes' folders with raftkv recover --to-backup";
+  }
+
+  /**
+   * Restores a backup.
+   *
+   * @param from the origin of the stream, for messages
+   * @param cluster null for one plain store with all keys
+   */
+  public static Restorer.Result of(
+      InputStream in,
+      String from,
+      Path dataFolder,
+      DataKeys keys,
+      @Nullable NewCluster cluster,
+      Progress progress)
+      throws IOException {
+    try (Closeable lock =
+        NioFolder.at(dataFolder.resolve(DataFolderNames.LOG)).tryLock(DataFolderNames.LOCK)) {
+      if (lock == null) {
+        return Restorer.inUse(dataFolder.toString());
+      }
+      String objection = Restorer.objection(dataFolder);
+      if (objection != null) {
+        return new Restorer.Result.Refused(objection);
+      }
+      Path shards = dataFolder.resolve(DataFolderNames.SHARDS);
+      WorkFolder.remove(shards); // an interrupted restore has left them
+      WorkFolder work = WorkFolder.at(dataFolder.resolve(DataFolderNames.RESTORING));
+      Restorer.Result result =
+          read(
+              Restorer.source(in, progress),
+              from,
+              keys,
+              new SortedBackup(
+                  work,
+                  (shard, map) ->
+                      cluster == null || cluster.nodesOf(shard, map).containsKey(cluster.nodeId())),
+              read ->
+                  cluster == null || read.backup.layout().map().live().isEmpty()
+                      ? read.plain(dataFolder)
+                      : read.node(dataFolder, cluster));
+      work.close(); // after a fault it stays, and marks the restore as unfinished
+      return result;
+    }
+  }
+
+  /**
+   * Restores one group after the other for a trial, so that only the largest must fit in memory.
+   */
+  public static Restorer.Result onTrial(
+      InputStream in, String from, Path folder, DataKeys keys, Trial trial, Progress progress)
+      throws IOException {
+    try (WorkFolder work = WorkFolder.at(folder.resolve(DataFolderNames.RESTORING))) {
+      return read(
+          Restorer.source(in, progress),
+          from,
+          keys,
+          new SortedBackup(work, (_, _) -> true),
+          read -> read.tryEach(work, trial));
+    }
+  }
+
+  private static Restorer.Result read(
+      SnapshotReader.Source source, String from, DataKeys keys, SortedBackup backup, Use use)
+      throws IOException {
+    try {
+      SnapshotHeader header;
+      try (backup) {
+        header = SnapshotReader.load(source, backup);
+      }
+      return backup.layout().held().isAll()
+          ? use.of(new ShardRestorer(backup, header, keys))
+          : new Restorer.Result.Refused(partial(from));
+    } catch (UnreadableBytesException e) {
+      return Restorer.unreadable(from, e);
+    } catch (MalformedSnapshotException e) {
+      return Restorer.malformed(from, e);
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  private Restorer.Result plain(Path dataFolder) throws IOException {
+    List<SpooledKeys> all = backup.groups().values().stream().flatMap(List::stream).toList();
+    return result(
+        List.of(), write(dataFolder, backup.frame(header.view().asRestored()), all).keys());
+  }
+
+  private Restorer.Result node(Path dataFolder, NewCluster cluster) throws IOException {
+    SnapshotShards layout = backup.layout();
+    StateMetadata frame = backup.frame(header.view().asRestored());
+    List<Long> own = new ArrayList<>();
+    List<ShardEntry> table = new ArrayList<>();
+    long keys = 0;
+    for (Shard shard : layout.map().all()) {
+      List<SpooledKeys> files = backup.groups().get(shard.id());
+      if (files != null) {
+        Path folder = dataFolder.resolve(DataFolderNames.SHARDS).resolve(Long.toString(shard.id()));
+        NioFolder created = NioFolder.at(folder);
+        InitialMembersFile.write(folder, cluster.nodesOf(shard, layout.map()));
+        created.sync();
+        keys += write(folder, ofShard(frame, files.getFirst()), files).keys();
+        own.add(shard.id());
+      }
+    }
+    table.add(SnapshotShards.holding(layout.outsideShards()));
+    table.addAll(layout.tableAtRest(shard -> cluster.nodesOf(shard, layout.map())));
+    table.addAll(backup.loans());
+    keys +=
+        write(dataFolder, frame.with(table), backup.groups().getOrDefault(0L, List.of())).keys();
+    return result(own, keys);
+  }
+
+  /** Returns the frame of a shard. It gets the users later, once the old tokens have ended. */
+  private static StateMetadata ofShard(StateMetadata first, SpooledKeys keys) {
+    List<Lease> copies =
+        first.leases().stream()
+            .filter(keys::uses)
+            .map(lease -> new Lease(lease.id(), lease.timeToLiveOfCopies(), lease.grantIndex()))
+            .toList();
+    return new StateMetadata(
+        first.view(),
+        Command.Compact.NEVER,
+        List.of(SnapshotShards.holding(keys.held())),
+        copies,
+        List.of(),
+        List.of());
+  }
+
+  private Restorer.Result tryEach(WorkFolder work, Trial trial) throws IOException {
+    StateMetadata frame = backup.frame(header.view().asRestored().withStoreId(Command.NO_STORE_ID));
+    long keys = 0;
+    for (List<SpooledKeys> files : backup.groups().values()) {
+      try (WorkFolder data = WorkFolder.at(work.path().resolve("data"))) {
+        SnapshotSummary written = write(data.path(), frame, files);
+        trial.run(data.path(), written);
+        keys += written.keys();
+      }
+    }
+    return keys == header.view().keys()
+        ? result(List.of(), keys)
+        : new Restorer.Result.Refused(
+            "the shards have " + keys + " keys, but the backup says " + header.view().keys());
+  }
+
+  private SnapshotSummary write(Path dataFolder, StateMetadata frame, List<SpooledKeys> keys)
+      throws IOException {
+    SnapshotFolder snapshots =
+        new SnapshotFolder(NioFolder.at(dataFolder.resolve(DataFolderNames.SNAPSHOTS), dataKeys));
+    snapshots.removeUnfinished();
+    MergedState state = new MergedState(frame, keys);
+    var _ = snapshots.write(state, header.createdAtMillis());
+    return SnapshotSummary.of(new SnapshotHeader(state.view(), header.createdAtMillis()));
+  }
+
+  private Restorer.Result result(List<Long> own, long keys) {
+    return new Restorer.Result.FromShards(
+        SnapshotSummary.of(header),
+        backup.layout().map().live().size(),
+        own,
+        keys,
+        backup.directory());
+  }
+}

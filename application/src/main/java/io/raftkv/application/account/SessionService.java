@@ -1,0 +1,267 @@
+package io.raftkv.application.account;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Origin;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.auth.AccountReply;
+import io.raftkv.application.api.auth.Sessions;
+import io.raftkv.application.port.auth.AttemptLimiter;
+import io.raftkv.application.port.auth.AuditEvent.Verdict;
+import io.raftkv.application.port.auth.AuthObserver;
+import io.raftkv.application.port.auth.AuthObserver.Method;
+import io.raftkv.application.port.auth.AuthObserver.Outcome;
+import io.raftkv.application.port.auth.Passwords;
+import io.raftkv.application.port.auth.Tokens;
+import io.raftkv.domain.access.AccessChange;
+import io.raftkv.domain.access.Credential;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.RevokedToken;
+import io.raftkv.domain.access.User;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Logs users in and out, and changes their passwords. */
+public final class SessionService implements Sessions {
+  private static final String LOGIN = "login";
+
+  private static final String CHANGE_PASSWORD = "change_password";
+
+  private final AuthStore directory;
+  private final Passwords passwords;
+  private final Tokens tokens;
+  private final AttemptLimiter limiter;
+  private final AuthObserver observer;
+  private final Duration tokenLife;
+  private final InstantSource clock;
+
+  /**
+   * Creates the use cases over the directory.
+   *
+   * @param tokenLife the lifetime of a token, at least a second
+   */
+  public SessionService(
+      AuthStore directory,
+      Passwords passwords,
+      Tokens tokens,
+      AttemptLimiter limiter,
+      AuthObserver observer,
+      Duration tokenLife,
+      InstantSource clock) {
+    this.directory = directory;
+    this.passwords = passwords;
+    this.tokens = tokens;
+    this.limiter = limiter;
+    this.observer = observer;
+    this.tokenLife = tokenLife;
+    this.clock = clock;
+  }
+
+  @Override
+  public CompletableFuture<AccountReply<Session>> login(
+      Origin origin, String name, String password) {
+    return directory
+        .whenDemandKnown()
+        .thenCompose(
+            demanded ->
+                demanded
+                    ? directory.whenCaughtUp().thenCompose(r -> login(r, origin, name, password))
+                    : CompletableFuture.completedFuture(new AccountReply.NotNeeded<>()));
+  }
+
+  private CompletableFuture<AccountReply<Session>> login(
+      @Nullable Refusal refusal, Origin origin, String name, String password) {
+    return refusal == null
+        ? checkLogin(origin, name, password)
+        : CompletableFuture.completedFuture(new AccountReply.Unavailable<>(refusal));
+  }
+
+  /**
+   * Checks name and password. An unknown name takes as long as a wrong password, and gets the same
+   * reply.
+   */
+  private CompletableFuture<AccountReply<Session>> checkLogin(
+      Origin origin, String name, String password) {
+    Duration wait = limiter.admit(name, origin);
+    if (wait.isPositive()) {
+      return CompletableFuture.completedFuture(throttled(name, origin, wait));
+    }
+    User user = directory.now().user(name);
+    String hash = user == null ? "" : user.passwordHash();
+    return HashingOverload.asThrottled(
+        passwords
+            .matches(password, hash)
+            .thenApply(matches -> loggedIn(origin, name, hash, matches)));
+  }
+
+  private <T> AccountReply<T> throttled(String name, Origin origin, Duration wait) {
+    observer.attempt(Method.PASSWORD, Outcome.THROTTLED);
+    directory
+        .audit()
+        .record(name, "password", origin, LOGIN, "", Verdict.DENIED, "too many attempts");
+    return new AccountReply.Throttled<>(wait);
+  }
+
+  /**
+   * Completes the login by the current directory. It may have changed while the password was
+   * checked.
+   */
+  private AccountReply<Session> loggedIn(
+      Origin origin, String name, String checkedHash, boolean matches) {
+    User user = directory.now().user(name);
+    if (!matches
+        || user == null
+        || user.disabled()
+        || !user.passwordHash().equals(checkedHash)
+        || (user.loopbackOnly() && !origin.isLocal())) {
+      observer.attempt(Method.PASSWORD, Outcome.FAILURE);
+      directory
+          .audit()
+          .record(
+              name, "password", origin, LOGIN, "", Verdict.DENIED, why(matches, user, checkedHash));
+      return new AccountReply.NotKnown<>();
+    }
+    limiter.succeeded(name, origin);
+    observer.attempt(Method.PASSWORD, Outcome.SUCCESS);
+    directory.audit().record(name, "password", origin, LOGIN, "", Verdict.ALLOWED, "");
+    return new AccountReply.Done<>(session(user, user.epoch()));
+  }
+
+  /** Returns why the login failed, for the audit log only. */
+  private static String why(boolean matches, @Nullable User user, String checkedHash) {
+    if (!matches || user == null) {
+      return "wrong name or password";
+    }
+    if (user.disabled()) {
+      return "the user is disabled";
+    }
+    return user.passwordHash().equals(checkedHash)
+        ? "the default password works only on the node's own machine"
+        : "the password was changed during the login";
+  }
+
+  /** Issues a token that becomes invalid together with the other tokens of this epoch. */
+  private Session session(User user, long epoch) {
+    long issued = clock.millis() / 1000 * 1000;
+    long expires = issued + Math.max(1, tokenLife.toSeconds()) * 1000;
+    String token =
+        tokens.issue(
+            new Tokens.Claims(
+                UUID.randomUUID(), user.id(), user.name(), user.role(), epoch, issued, expires));
+    return new Session(token, expires, user);
+  }
+
+  /**
+   * Issues a new token to a caller who sent a valid one. First this node must apply every
+   * revocation that was acknowledged before the call: a revocation names the id of one token, and
+   * the new token has another id. The new token keeps the old epoch, so that a change of the
+   * password ends both.
+   */
+  @Override
+  public CompletableFuture<AccountReply<Session>> refresh(Caller.Known caller) {
+    Credential.Token token = tokenOf(caller);
+    if (token == null) {
+      return CompletableFuture.completedFuture(notByToken());
+    }
+    return directory.fresh(
+        caller,
+        _ -> {
+          User user = directory.now().user(caller.principal().userId());
+          return user == null
+              ? new AccountReply.Denied<>(Denial.NO_USER)
+              : new AccountReply.Done<>(session(user, token.epoch()));
+        });
+  }
+
+  private static <T> AccountReply<T> notByToken() {
+    return new AccountReply.Invalid<>(
+        "token_required", "this request needs a token: log in, and send the token that you get");
+  }
+
+  private static Credential.@Nullable Token tokenOf(Caller.Known caller) {
+    return caller.principal().actor().credential() instanceof Credential.Token token ? token : null;
+  }
+
+  private @Nullable User userOf(Caller.Known caller) {
+    return directory.now().user(caller.principal().userId());
+  }
+
+  /**
+   * Revokes the caller's token. The revocation is kept for the lifetime of a token and one more
+   * day. Without that day, a node whose clock is ahead would forget the revocation too early.
+   */
+  @Override
+  public CompletableFuture<AccountReply<User>> logout(Caller.Known caller) {
+    Credential.Token token = tokenOf(caller);
+    User user = userOf(caller);
+    if (token == null) {
+      return CompletableFuture.completedFuture(notByToken());
+    }
+    if (user == null) {
+      return CompletableFuture.completedFuture(new AccountReply.Denied<>(Denial.NO_USER));
+    }
+    long until = clock.millis() + tokenLife.toMillis() + RevokedToken.KEPT_BEYOND_MILLIS;
+    return directory.change(
+        caller,
+        "logout",
+        user.name(),
+        new AccessChange.Revoke(new RevokedToken(token.id(), user.id(), until)),
+        _ -> user);
+  }
+
+  @Override
+  public AccountReply<User> me(Caller.Known caller) {
+    User user = userOf(caller);
+    return user == null ? new AccountReply.Denied<>(Denial.NO_USER) : new AccountReply.Done<>(user);
+  }
+
+  /**
+   * Changes the caller's password. Attempts to guess the old password are limited as at a login.
+   */
+  @Override
+  public CompletableFuture<AccountReply<User>> changePassword(
+      Caller.Known caller, String oldPassword, String newPassword) {
+    User user = userOf(caller);
+    if (user == null) {
+      return CompletableFuture.completedFuture(new AccountReply.Denied<>(Denial.NO_USER));
+    }
+    Duration wait = limiter.admit(user.name(), caller.origin());
+    if (wait.isPositive()) {
+      return CompletableFuture.completedFuture(throttled(user.name(), caller.origin(), wait));
+    }
+    return HashingOverload.asThrottled(
+        passwords
+            .matches(oldPassword, user.passwordHash())
+            .thenCompose(
+                matches ->
+                    matches
+                        ? changed(caller, user, newPassword)
+                        : CompletableFuture.completedFuture(wrong(caller, user))));
+  }
+
+  private AccountReply<User> wrong(Caller.Known caller, User user) {
+    directory.audit().denied(caller, CHANGE_PASSWORD, user.name(), "wrong old password");
+    return new AccountReply.Invalid<>("invalid_password", "the old password is not the right one");
+  }
+
+  private CompletableFuture<AccountReply<User>> changed(
+      Caller.Known caller, User user, String newPassword) {
+    limiter.succeeded(user.name(), caller.origin());
+    AccountReply<User> weak = PasswordRules.weak(user.name(), newPassword);
+    if (weak != null) {
+      return CompletableFuture.completedFuture(weak);
+    }
+    return passwords
+        .hash(newPassword)
+        .thenCompose(
+            hash ->
+                directory.change(
+                    caller,
+                    CHANGE_PASSWORD,
+                    user.name(),
+                    new AccessChange.SetPassword(user.id(), hash, user.epoch(), clock.millis()),
+                    now -> now.user(user.id())));
+  }
+}

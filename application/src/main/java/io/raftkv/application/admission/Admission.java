@@ -1,0 +1,142 @@
+package io.raftkv.application.admission;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.auth.AuthReply;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.lock.Locks;
+import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.namespace.Namespace;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.domain.access.AccessPolicy;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Rights;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The answer of the {@link AdmissionControl} to a request. An API only translates it. */
+public sealed interface Admission {
+  /** The request is refused. */
+  record Refused(Problem why) implements Admission {}
+
+  /**
+   * The answer depends on what other nodes have acknowledged. The API waits for the reply without
+   * blocking, and continues on a thread of its choice.
+   *
+   * @param next returns the answer once the reply is there
+   */
+  record Later(CompletableFuture<AuthReply> reply, Function<AuthReply, Admission> next)
+      implements Admission {}
+
+  /** The request may continue. Gives access to what the caller may reach. Thread-safe. */
+  final class Granted implements Admission {
+    private final AdmissionControl entrance;
+    private final Caller caller;
+    private final Action action;
+    private final String name;
+    private final boolean judged;
+
+    /**
+     * Creates an answer.
+     *
+     * @param judged whether the caller's rights were checked
+     */
+    Granted(AdmissionControl entrance, Caller caller, Action action, String name, boolean judged) {
+      this.entrance = entrance;
+      this.caller = caller;
+      this.action = action;
+      this.name = name;
+      this.judged = judged;
+    }
+
+    /** Returns the caller. */
+    public Caller caller() {
+      return caller;
+    }
+
+    Action action() {
+      return action;
+    }
+
+    String name() {
+      return name;
+    }
+
+    boolean isJudged() {
+      return judged;
+    }
+
+    /**
+     * Checks the caller again, because the rest of the request has arrived later than its head.
+     * Returns this answer if nothing has changed.
+     */
+    public Admission confirm() {
+      return entrance.confirm(this);
+    }
+
+    /** Returns whether the caller may reach all keys. */
+    public boolean reachesAllKeys() {
+      return caller instanceof Caller.Peer || caller.rights().readable().isAll();
+    }
+
+    /** Returns what the caller may do, in terms of the keys of its {@link #store}. */
+    public Rights rights() {
+      return Namespace.of(caller.root()).toCaller(caller.rights());
+    }
+
+    /** Returns why the caller may not do the action with every key of the range; null if it may. */
+    public @Nullable Denial denial(Action action, KeyRange range) {
+      return AccessPolicy.decide(rights(), action, range) instanceof Decision.Denied(Denial why)
+          ? why
+          : null;
+    }
+
+    /** Returns where the caller's keys are now. */
+    public CallerShards tenancy() {
+      return new CallerShards(caller, entrance.access().shards());
+    }
+
+    /** Returns the filter for the figures about the store and the cluster. */
+    public StatusFilter figures() {
+      return new StatusFilter(tenancy(), entrance.access());
+    }
+
+    /**
+     * Returns the answer to a request that copies nothing but the caller's {@link #store}. A caller
+     * with a shard of its own needs only the right to read for that.
+     */
+    public Granted copyingOwnStore() {
+      return tenancy().ownShard() == null
+          ? this
+          : new Granted(entrance, caller, Action.READ_KEYS, name, judged);
+    }
+
+    /** Returns the parts of a range of the store that the caller may read, as its own keys. */
+    public List<KeyRange> readable(KeyRange range) {
+      Rights all = caller.rights();
+      Rights within =
+          new Rights(all.role(), KeyRanges.of(all.readable().intersect(range)), KeyRanges.NONE);
+      return Namespace.of(caller.root()).toCaller(within).readable().parts();
+    }
+
+    /** Returns the key-value store as the caller may see it. */
+    public KeyValueStore store() {
+      return entrance.access().store(caller);
+    }
+
+    /** Returns the watches, limited to the keys that the caller may see. */
+    public Watches watches() {
+      return entrance.access().watches(caller);
+    }
+
+    /** Returns the locks and elections as the caller may use them. */
+    public Locks locks() {
+      return entrance.access().locks(caller);
+    }
+  }
+}

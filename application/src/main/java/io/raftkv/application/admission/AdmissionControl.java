@@ -1,0 +1,203 @@
+package io.raftkv.application.admission;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Origin;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.auth.AccessControl;
+import io.raftkv.application.api.auth.AuthReply;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.port.auth.RateLimiter;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.application.problem.Problems;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Role;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entrance to the use cases, which every request of every API passes. It identifies the caller,
+ * counts the request against the rate limit, and checks whether the caller may do what it asks for.
+ * {@link AccessControl} records denials and the actions of admins in the audit log.
+ *
+ * <p>An API reads the credentials, and translates the {@link Admission}. If it must know the caller
+ * before it reads the request, it calls {@link #identify}, and {@link Admission.Granted#confirm}
+ * once the request is complete. Otherwise it calls {@link #admit}, and {@code confirm} only if the
+ * body arrives later than the head.
+ *
+ * <p>Thread-safe; no method blocks.
+ */
+public final class AdmissionControl {
+  private static final long SECOND_NANOS = 1_000_000_000L;
+
+  private final AccessControl access;
+  private final RateLimiter limiter;
+
+  /** Creates the entrance of a node. */
+  public AdmissionControl(AccessControl access, RateLimiter limiter) {
+    this.access = access;
+    this.limiter = limiter;
+  }
+
+  /** Returns the same entrance without the rate limit, for monitoring. */
+  public AdmissionControl unlimited() {
+    return new AdmissionControl(access, RateLimiter.NONE);
+  }
+
+  /** Returns whether the node serves requests about users, tokens and API keys now. */
+  public boolean hasAccounts() {
+    return access.hasAccounts();
+  }
+
+  /** Returns whether callers must send credentials now. */
+  public boolean checksCredentials() {
+    return access.isEnabled();
+  }
+
+  /** Returns whether the store has shards now. */
+  public boolean hasShards() {
+    return !access.shards().live().isEmpty();
+  }
+
+  /**
+   * Returns whether a caller of metrics that are open to everybody gets those of single shards. In
+   * a store with tenants, that needs the right to read metrics. Credentials that cannot be judged
+   * at once count as none, because a node without a leader must give metrics, too.
+   */
+  public boolean showsShardMetrics(Credentials credentials, Origin origin) {
+    if (!access.isEnabled() || !access.hasRoots() || !hasShards()) {
+      return true;
+    }
+    return !credentials.equals(Credentials.NONE) // which would count as a failed attempt
+        && access.authenticate(credentials, origin) instanceof AuthReply.Admitted(Caller caller)
+        && access.permit(caller, Action.READ_METRICS, "metrics").equals(Decision.ALLOWED);
+  }
+
+  AccessControl access() {
+    return access;
+  }
+
+  /**
+   * Counts a request that needs no credentials. The rate limit counts it by the client's address.
+   *
+   * @return the problem of a client that sends too many requests; null if the request may continue
+   */
+  public @Nullable Problem count(Origin origin) {
+    return limiter.equals(RateLimiter.NONE) ? null : excess("ip:" + origin.network());
+  }
+
+  /** Counts a request by its user, or by the client's address if there is no user. */
+  private @Nullable Problem count(Caller caller) {
+    if (limiter.equals(RateLimiter.NONE)) {
+      return null;
+    }
+    return caller instanceof Caller.Known known
+        ? excess("user:" + known.principal().userId())
+        : count(caller.origin());
+  }
+
+  private @Nullable Problem excess(String client) {
+    long nanos = limiter.admit(client);
+    return nanos > 0 ? Problems.rateLimited((nanos - 1) / SECOND_NANOS + 1) : null;
+  }
+
+  /**
+   * Identifies the caller, counts the request, and checks the caller's rights.
+   *
+   * @param name the request's name in the audit log
+   */
+  public Admission admit(Credentials credentials, Origin origin, Action action, String name) {
+    return answer(
+        action.least() == Role.ADMIN
+            ? access.authenticateFresh(credentials, origin)
+            : access.authenticate(credentials, origin),
+        origin,
+        action,
+        name,
+        true);
+  }
+
+  /** Admits a caller whom the API has identified itself. */
+  public Admission admit(Caller caller, Action action, String name) {
+    return answer(caller, action, name, true);
+  }
+
+  /**
+   * Identifies the caller and counts the request. {@link Admission.Granted#confirm} checks the
+   * caller's rights once the request is complete.
+   *
+   * @param name the request's name in the audit log
+   */
+  public Admission identify(Credentials credentials, Origin origin, Action action, String name) {
+    return answer(access.authenticate(credentials, origin), origin, action, name, false);
+  }
+
+  /**
+   * Refuses a request for a reason that the API has found. Counts the request, and records it in
+   * the audit log if the node checks credentials.
+   */
+  public Admission refuse(Problem why, Origin origin, Action action, String name) {
+    Problem excess = count(origin);
+    if (excess != null) {
+      return new Admission.Refused(excess);
+    }
+    if (access.isEnabled()) {
+      var _ = access.permit(new Caller.Unchecked(origin), action, name); // records the denial
+    }
+    return new Admission.Refused(why);
+  }
+
+  private Admission answer(
+      AuthReply reply, Origin origin, Action action, String name, boolean judges) {
+    return switch (reply) {
+      case AuthReply.Admitted(Caller caller) -> answer(caller, action, name, judges);
+      case AuthReply.Rejected(String reason) -> rejected(reason, origin);
+      case AuthReply.Unavailable(Refusal why) -> new Admission.Refused(Problems.of(why));
+      case AuthReply.Later(CompletableFuture<AuthReply> later) ->
+          new Admission.Later(later, settled -> answer(settled, origin, action, name, judges));
+    };
+  }
+
+  private Admission answer(Caller caller, Action action, String name, boolean judges) {
+    Problem excess = count(caller);
+    if (excess != null) {
+      return new Admission.Refused(excess);
+    }
+    Admission.Granted granted = new Admission.Granted(this, caller, action, name, judges);
+    return judges ? judge(granted) : granted;
+  }
+
+  private Admission rejected(String reason, Origin origin) {
+    Problem excess = count(origin);
+    return new Admission.Refused(excess == null ? Problems.unauthenticated(reason) : excess);
+  }
+
+  private Admission judge(Admission.Granted granted) {
+    Action action = granted.action();
+    return access.permit(granted.caller(), action, granted.name())
+            instanceof Decision.Denied(Denial why)
+        ? new Admission.Refused(
+            why == Denial.ROLE ? Problems.needs(action.least()) : Problems.of(why))
+        : granted;
+  }
+
+  /** Checks the caller of a complete request: see {@link Admission.Granted#confirm}. */
+  Admission confirm(Admission.Granted before) {
+    return confirmed(before, access.confirm(before.caller(), before.action()));
+  }
+
+  private Admission confirmed(Admission.Granted before, AuthReply reply) {
+    return switch (reply) {
+      case AuthReply.Admitted(Caller now)
+          when now.directoryRevision() == before.caller().directoryRevision() ->
+          before.isJudged() ? before : judge(before);
+      case AuthReply.Admitted(Caller now) ->
+          judge(new Admission.Granted(this, now, before.action(), before.name(), true));
+      case AuthReply.Rejected(String reason) -> rejected(reason, before.caller().origin());
+      case AuthReply.Unavailable(Refusal why) -> new Admission.Refused(Problems.of(why));
+      case AuthReply.Later(CompletableFuture<AuthReply> later) ->
+          new Admission.Later(later, settled -> confirmed(before, settled));
+    };
+  }
+}

@@ -1,0 +1,27 @@
+package io.raftkv.application.admission;
+
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+
+/**
+ * The TLS settings of a port for clients, whichever API it serves.
+ *
+ * @param context returns the context for a new connection. After a renewal of the certificate it
+ *     returns a new context; open connections keep theirs. Called by many threads
+ * @param clientCertificates whether a client must present a certificate that the context trusts
+ * @param allowsPlain whether the port also serves connections without TLS
+ */
+public record ServerTls(
+    Supplier<SSLContext> context, boolean clientCertificates, boolean allowsPlain) {
+  /** Checks that no plain connection gets around the demand for certificates. */
+  public ServerTls {
+    if (clientCertificates && allowsPlain) {
+      throw new IllegalArgumentException("a plain connection has no client certificate");
+    }
+  }
+
+  /** Creates the settings of a port that accepts only TLS. */
+  public ServerTls(Supplier<SSLContext> context, boolean clientCertificates) {
+    this(context, clientCertificates, false);
+  }
+}

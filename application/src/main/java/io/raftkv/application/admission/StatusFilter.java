@@ -1,0 +1,173 @@
+package io.raftkv.application.admission;
+
+import io.raftkv.application.api.admin.Alarm;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.NodeStatusProvider;
+import io.raftkv.application.api.admin.Shards;
+import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.auth.AccessControl;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.domain.access.Scope;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Shard;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Filters the figures about the store and the cluster for one caller. A tenant sees the figures of
+ * its own keys and shards, and which nodes lead and serve. All other figures are 0 for it, because
+ * they tell what other users do. Other callers see all figures.
+ */
+public final class StatusFilter {
+  /** The longest wait for the revision. Operators need the other figures without a quorum, too. */
+  private static final long WAIT_MILLIS = 500;
+
+  private final CallerShards tenancy;
+  private final AccessControl access;
+
+  StatusFilter(CallerShards tenancy, AccessControl access) {
+    this.tenancy = tenancy;
+    this.access = access;
+  }
+
+  /**
+   * The memory of the caller's store, in bytes.
+   *
+   * @param quotaBytes the memory that the store may use
+   */
+  public record Memory(long bytes, long quotaBytes) {}
+
+  /** Returns the memory. That of a tenant lacks the keys in shards that it shares with others. */
+  public Memory memory(StoreStatistics all, Shards shards) {
+    Key root = tenancy.caller().root();
+    if (root == null || !tenancy.isTenant()) {
+      return new Memory(all.memoryBytes(), all.quotaBytes());
+    }
+    long bytes = access.bytesOutside(KeyRange.prefix(root.toByteArray()));
+    for (Shards.View shard : shards(shards)) {
+      bytes += shard.memoryBytes();
+    }
+    Shard home = tenancy.map().shardOf(root);
+    long quota = home == null ? 0 : tenancy.map().quotaOf(home);
+    return new Memory(bytes, quota == 0 ? all.quotaBytes() : quota);
+  }
+
+  /**
+   * Returns the statistics. The revision is unknown until the node has caught up after its start. A
+   * tenant's revision is unknown, and its keys are 0, while nobody can read them.
+   */
+  public CompletableFuture<StoreStatistics> statistics(NodeStatusProvider node, Shards shards) {
+    if (!tenancy.isTenant()) {
+      return node.whenReadable()
+          .copy()
+          .completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS)
+          .thenApply(
+              isReadable ->
+                  isReadable || node.hasCaughtUp()
+                      ? node.statistics()
+                      : node.statistics().withoutRevision());
+    }
+    Memory memory = memory(node.statistics(), shards);
+    return access
+        .store(tenancy.caller())
+        .scan(new PageQuery(List.of(KeyRange.ALL), 0, false, 1, 1, ReadConsistency.STALE, true))
+        .thenApply(
+            reply ->
+                reply instanceof PageReply.Page page
+                    ? statistics(page.total(), page.currentRevision(), memory)
+                    : statistics(0, StoreStatistics.UNKNOWN_REVISION, memory));
+  }
+
+  private static StoreStatistics statistics(long keys, long revision, Memory memory) {
+    StoreStatistics.Cache cache = new StoreStatistics.Cache(0, 0, 0, 0);
+    return new StoreStatistics(
+        0, 0, 0, keys, memory.bytes(), memory.quotaBytes(), revision, 0, "", cache);
+  }
+
+  /** Returns a revision of the first group; 0 for a tenant whose keys are in a shard. */
+  public long revisionOfFirstGroup(long revision) {
+    return tenancy.isTenant() && tenancy.home() != CallerShards.FIRST ? 0 : revision;
+  }
+
+  /** Returns the shards; for a tenant, those that have no keys outside of its root. */
+  public List<Shards.View> shards(Shards shards) {
+    Key root = tenancy.caller().root();
+    if (root == null || !tenancy.isTenant()) {
+      return shards.list();
+    }
+    KeyRanges own = Scope.rootedAt(root).ranges();
+    return shards.list().stream()
+        .filter(shard -> shard.range() != null && own.covers(shard.range()))
+        .toList();
+  }
+
+  /** Returns the load of the nodes; none for a tenant. */
+  public List<Shards.Host> hosts(Shards shards) {
+    return tenancy.isTenant() ? List.of() : shards.hosts();
+  }
+
+  /** Returns the leadership; for a tenant, without the indexes of the log. */
+  public Leadership of(Leadership all) {
+    return tenancy.isTenant()
+        ? new Leadership(
+            all.nodeId(),
+            all.role(),
+            all.leaderId(),
+            all.leaderAddress(),
+            all.leaderHttpAddress(),
+            all.leaderGrpcAddress(),
+            all.term(),
+            0,
+            0,
+            0,
+            all.lastLogTerm(),
+            0,
+            all.peers(),
+            all.leaderChanges(),
+            all.leaderMillis(),
+            all.contactMillis())
+        : all;
+  }
+
+  /** Returns the members; for a tenant, without their indexes and sizes. */
+  public List<Cluster.Member> of(List<Cluster.Member> all) {
+    return tenancy.isTenant() ? all.stream().map(this::member).toList() : all;
+  }
+
+  private Cluster.Member member(Cluster.Member member) {
+    return new Cluster.Member(
+        member.id(),
+        member.address(),
+        member.voter(),
+        member.state(),
+        member.httpAddress(),
+        member.version(),
+        0,
+        0,
+        0,
+        member.obstacle(),
+        of(member.condition()),
+        member.addresses());
+  }
+
+  /** Returns a node's condition; for a tenant, without sizes, also those in messages of alarms. */
+  public @Nullable NodeCondition of(@Nullable NodeCondition all) {
+    if (all == null || !tenancy.isTenant()) {
+      return all;
+    }
+    List<Alarm> alarms =
+        all.alarms().stream()
+            .map(one -> new Alarm(one.code(), one.code() + "; tell an admin", one.sinceMillis()))
+            .toList();
+    return new NodeCondition(
+        all.term(), all.uptimeMillis(), 0, 0, -1, all.lastBackupMillis(), 0, "", alarms, List.of());
+  }
+}

@@ -1,0 +1,42 @@
+package io.raftkv.application.api.admin;
+
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The backups that a node stores in the place of {@code backup.to}. Thread-safe; never blocks. */
+public interface Backups {
+  /** The backups of a node without {@code backup.to}. */
+  Backups NONE =
+      new Backups() {
+        @Override
+        public State state() {
+          return new State("", null, null);
+        }
+
+        @Override
+        public CompletableFuture<State> takeNow() {
+          return CompletableFuture.completedFuture(state());
+        }
+      };
+
+  /** A backup in the place. */
+  record Stored(String name, long takenAtMillis) {}
+
+  /**
+   * The result of the node's last look at the place, or of its last backup.
+   *
+   * @param place the folder or bucket; empty if the node takes no backups
+   * @param newest the newest backup of this store; null if none is known
+   * @param failure why the look or the backup failed; null if it succeeded
+   */
+  record State(String place, @Nullable Stored newest, @Nullable String failure) {}
+
+  /** Returns what the node last saw. */
+  State state();
+
+  /**
+   * Takes a backup that begins after this call, even if none is due. Concurrent calls may share one
+   * backup. Without a failure in the result, its newest backup is the new one.
+   */
+  CompletableFuture<State> takeNow();
+}

@@ -1,0 +1,229 @@
+package io.raftkv.application.api.admin;
+
+import io.raftkv.application.api.Refusal;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster as a node sees it, and the changes that operators can make to it. Every node takes
+ * every request, and forwards to the leader what only the leader can do.
+ *
+ * <p>Thread-safe; no method blocks. Futures complete normally, on any thread, within a deadline
+ * that the node sets.
+ */
+public interface Cluster {
+  /**
+   * Returns whether the text is a valid node id: 1 to 64 ASCII letters, digits, dots, dashes or
+   * underscores.
+   */
+  static boolean isNodeId(String text) {
+    return text.matches("[A-Za-z0-9._-]{1,64}");
+  }
+
+  /**
+   * Returns the id that all members share; null if the node is in no cluster yet, or runs alone.
+   */
+  default @Nullable UUID id() {
+    return null;
+  }
+
+  /** Returns the leadership as this node sees it now. */
+  Leadership leadership();
+
+  /**
+   * Returns the changes of leader that this node has seen since its start, oldest first. The list
+   * is bounded.
+   */
+  List<Election> elections();
+
+  /**
+   * Returns all members with their progress. This node asks each member, and lists a member that
+   * does not answer in time as {@link Member#UNREACHABLE}.
+   */
+  CompletableFuture<List<Member>> members();
+
+  /**
+   * Returns all members by what they last reported to this node, without asking them. A member that
+   * has not reported for some seconds is {@link Member#UNREACHABLE}. The list is empty if the node
+   * runs alone.
+   */
+  default List<Member> lastReported() {
+    return List.of();
+  }
+
+  /**
+   * Adds the node as a voting member. If the node is a member already, the reply is {@code Done}
+   * and nothing changes.
+   */
+  CompletableFuture<ChangeReply> join(JoinRequest newcomer);
+
+  /** Removes the member, even if it is the leader. */
+  CompletableFuture<ChangeReply> remove(String nodeId);
+
+  /** Transfers the leadership to the member that is best prepared for it. */
+  CompletableFuture<ChangeReply> stepDown();
+
+  /** Transfers the leadership to this member. */
+  CompletableFuture<ChangeReply> transfer(String nodeId);
+
+  /**
+   * A node that asks to become a member.
+   *
+   * @param address where other nodes reach the node, {@code host:port}
+   */
+  record JoinRequest(String nodeId, String address) {}
+
+  /**
+   * A member of the cluster.
+   *
+   * @param address where other nodes reach the member, {@code host:port}
+   * @param voter whether the member counts for quorums
+   * @param state leader, follower, candidate, standalone, or {@code unreachable}
+   * @param httpAddress where HTTP clients reach the member; null while unknown
+   * @param version the version of RaftKV that the member runs; null while unknown
+   * @param matchIndex the last entry that the member is known to have
+   * @param appliedIndex the last entry that the member has applied
+   * @param lag how many committed entries the member has not applied
+   * @param obstacle a stable code for the reason why the member does not serve; null while it
+   *     serves
+   * @param condition the condition of the member; null if the member does not answer, or runs a
+   *     version that does not report it
+   * @param addresses where clients reach further APIs of the member, {@code host:port} each by the
+   *     name of the API
+   */
+  record Member(
+      String id,
+      String address,
+      boolean voter,
+      String state,
+      @Nullable String httpAddress,
+      @Nullable String version,
+      long matchIndex,
+      long appliedIndex,
+      long lag,
+      @Nullable String obstacle,
+      @Nullable NodeCondition condition,
+      Map<String, String> addresses) {
+    /** The state of a member that does not answer. */
+    public static final String UNREACHABLE = "unreachable";
+
+    /** Keeps its own copy of the addresses. */
+    public Member {
+      addresses = Map.copyOf(addresses);
+    }
+
+    /** Creates a member without further APIs. */
+    public Member(
+        String id,
+        String address,
+        boolean voter,
+        String state,
+        @Nullable String httpAddress,
+        @Nullable String version,
+        long matchIndex,
+        long appliedIndex,
+        long lag,
+        @Nullable String obstacle,
+        @Nullable NodeCondition condition) {
+      this(
+          id,
+          address,
+          voter,
+          state,
+          httpAddress,
+          version,
+          matchIndex,
+          appliedIndex,
+          lag,
+          obstacle,
+          condition,
+          Map.of());
+    }
+
+    /** Creates a member whose condition is unknown. */
+    public Member(
+        String id,
+        String address,
+        boolean voter,
+        String state,
+        @Nullable String httpAddress,
+        @Nullable String version,
+        long matchIndex,
+        long appliedIndex,
+        long lag,
+        @Nullable String obstacle) {
+      this(
+          id,
+          address,
+          voter,
+          state,
+          httpAddress,
+          version,
+          matchIndex,
+          appliedIndex,
+          lag,
+          obstacle,
+          null);
+    }
+
+    /** Returns whether the member answers. */
+    public boolean answers() {
+      return !state.equals(UNREACHABLE);
+    }
+  }
+
+  /**
+   * A change of leader.
+   *
+   * @param oldLeaderId the previous leader; null if there was none
+   * @param cause the cause as far as this node knows it
+   */
+  record Election(
+      long atMillis, @Nullable String oldLeaderId, String newLeaderId, long term, Cause cause) {}
+
+  /** The cause of a change of leader. */
+  enum Cause {
+    /** The members elected a leader on their own, or this node does not know the request. */
+    ELECTION,
+    /** A request to this node transferred the leadership to a certain member. */
+    TRANSFER,
+    /** A request to this node made the leader step down. */
+    STEP_DOWN
+  }
+
+  /** The reply to a change of the cluster. */
+  sealed interface ChangeReply {
+    /**
+     * The change was made.
+     *
+     * @param nodeId the node that joined, left, or leads now
+     */
+    record Done(String nodeId) implements ChangeReply {}
+
+    /** The cluster has no such member. The reply lists the members that it has. */
+    record NotMember(String nodeId, List<String> members) implements ChangeReply {
+      /** Keeps its own copy of the list. */
+      public NotMember {
+        members = List.copyOf(members);
+      }
+    }
+
+    /**
+     * The change would do harm, or is impossible in the cluster's present state. Nothing was
+     * changed.
+     *
+     * @param code a stable code for programs
+     * @param reason a text for people that says what to do
+     */
+    record Refused(String code, String reason) implements ChangeReply {}
+
+    /** The cluster takes no change now. */
+    record Unavailable(Refusal why) implements ChangeReply {}
+
+    /** The change may have been made, or may still be made. */
+    record Unknown(String reason) implements ChangeReply {}
+  }
+}

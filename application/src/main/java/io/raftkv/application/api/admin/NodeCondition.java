@@ -1,0 +1,38 @@
+package io.raftkv.application.api.admin;
+
+import java.util.List;
+
+/**
+ * The condition of a node's store, disk and backups, as the node itself reports it to operators and
+ * to other nodes.
+ *
+ * @param uptimeMillis how long the node's process has run
+ * @param sizeBytes the approximate memory that the keys use
+ * @param quotaBytes the memory that the keys may use
+ * @param diskFreeBytes the free space for the node's data; -1 while unknown
+ * @param lastBackupMillis when the store's newest scheduled backup was taken, in milliseconds since
+ *     the epoch; 0 if there is none
+ * @param stateIndex the last entry that {@code stateHash} covers
+ * @param stateHash the hash of the state. It would help to guess hidden values, so it is only for
+ *     callers who may access all keys.
+ * @param alarms the node's alarms, oldest first
+ * @param secretMarks the marks by which nodes find out whether they accept each other's tokens.
+ *     They are not for clients. The list is empty if the node checks no credentials.
+ */
+public record NodeCondition(
+    long term,
+    long uptimeMillis,
+    long sizeBytes,
+    long quotaBytes,
+    long diskFreeBytes,
+    long lastBackupMillis,
+    long stateIndex,
+    String stateHash,
+    List<Alarm> alarms,
+    List<String> secretMarks) {
+  /** Keeps its own copies of the lists. */
+  public NodeCondition {
+    alarms = List.copyOf(alarms);
+    secretMarks = List.copyOf(secretMarks);
+  }
+}

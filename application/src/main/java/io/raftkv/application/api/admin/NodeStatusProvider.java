@@ -1,0 +1,52 @@
+package io.raftkv.application.api.admin;
+
+import io.raftkv.application.api.Refusal;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Reports the state of this node. Thread-safe; does not block. */
+public interface NodeStatusProvider {
+  /** Returns the node's role, and whether the node may serve. */
+  NodeStatus status();
+
+  /**
+   * Returns a problem that an operator should fix although the node serves; null if there is none.
+   */
+  default @Nullable String warning() {
+    return null;
+  }
+
+  /** Returns the node's condition, with its alarms; null until the node has judged itself. */
+  default @Nullable NodeCondition condition() {
+    return null;
+  }
+
+  /** Returns the current revision of the store, which costs less than all statistics. */
+  default long revision() {
+    return statistics().revision();
+  }
+
+  /**
+   * Returns a future that completes once {@link #revision} is no lower than it was before the
+   * node's last start. Its result is null then, or the reason why the node cannot know that yet.
+   */
+  default CompletableFuture<@Nullable Refusal> whenCaughtUp() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Returns a future that completes once the state has all that the node has shown or acknowledged,
+   * as for a stale read. Its result is false if the node has given up waiting for that.
+   */
+  default CompletableFuture<Boolean> whenReadable() {
+    return CompletableFuture.completedFuture(true);
+  }
+
+  /** Returns whether the node has caught up since its start. Its revision only rises from then. */
+  default boolean hasCaughtUp() {
+    return true;
+  }
+
+  /** Returns the node's counters and sizes. */
+  StoreStatistics statistics();
+}

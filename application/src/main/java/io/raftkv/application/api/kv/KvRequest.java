@@ -1,0 +1,251 @@
+package io.raftkv.application.api.kv;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.key.Key;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to the {@link KeyValueStore}: one operation with its arguments.
+ *
+ * <p>Requests also travel between nodes, so a record may only gain components, at its end.
+ *
+ * @param <R> the type of the reply
+ */
+public sealed interface KvRequest<R> {
+  /** Returns the reply that says that the node did not take this request. */
+  R refused(Refusal why);
+
+  /** Returns the reply that says that the caller may not make this request. */
+  R denied(Denial why);
+
+  /** Returns why the node did not take this request; null if the reply says something else. */
+  @Nullable Refusal refusal(R reply);
+
+  /**
+   * Gives a reply the type that this request promises. A {@code switch} over requests needs this,
+   * because the compiler does not learn {@code R} from a {@code case}.
+   *
+   * @param matched this request, as the {@code case} has bound it
+   */
+  @SuppressWarnings("unchecked") // a request has one type of reply, so S is R
+  default <S> R replyOf(KvRequest<S> matched, S reply) {
+    return (R) reply;
+  }
+
+  /** Works as {@link #replyOf}, for a future reply. Returns the same future. */
+  @SuppressWarnings("unchecked") // as in replyOf
+  default <S> CompletableFuture<R> futureOf(KvRequest<S> matched, CompletableFuture<S> reply) {
+    return (CompletableFuture<R>) reply;
+  }
+
+  /** A request that reads keys. */
+  sealed interface Read<R> extends KvRequest<R> {
+    /** Returns how fresh the reply has to be. */
+    ReadConsistency consistency();
+
+    /** Returns the same read as a linearizable one. */
+    Read<R> linearizable();
+
+    /** Returns the failure as a reply to this read. */
+    R failed(ReadFailure why);
+
+    @Override
+    default R refused(Refusal why) {
+      return failed(new ReadFailure.Refused(why));
+    }
+
+    @Override
+    default R denied(Denial why) {
+      return failed(new ReadFailure.Denied(why));
+    }
+
+    @Override
+    default @Nullable Refusal refusal(R reply) {
+      return reply instanceof ReadFailure.Refused(Refusal why) ? why : null;
+    }
+  }
+
+  /** A request that may change keys. */
+  sealed interface Write<R> extends KvRequest<R> {
+    /** Returns the id by which a retry is recognised; null if the request has none. */
+    default @Nullable RequestId id() {
+      return null;
+    }
+
+    /** Returns the leases to which the request attaches keys. */
+    default Stream<Long> leases() {
+      return Stream.empty();
+    }
+
+    /** Returns the reply to this write if its command ended without results, like this. */
+    R failed(WriteReply why);
+
+    /** Undoes {@link #failed}. Returns null if the reply was not made that way. */
+    @Nullable WriteReply failure(R reply);
+
+    @Override
+    default R refused(Refusal why) {
+      return failed(new WriteReply.Refused(why));
+    }
+
+    @Override
+    default R denied(Denial why) {
+      return failed(new WriteReply.Denied(why));
+    }
+
+    @Override
+    default @Nullable Refusal refusal(R reply) {
+      return failure(reply) instanceof WriteReply.Refused(Refusal why) ? why : null;
+    }
+  }
+
+  /** A write that has no results besides the reply to its command. */
+  sealed interface PlainWrite extends Write<WriteReply> {
+    @Override
+    default WriteReply failed(WriteReply why) {
+      return why;
+    }
+
+    @Override
+    default WriteReply failure(WriteReply reply) {
+      return reply;
+    }
+  }
+
+  /** Reads a key at a revision. */
+  record Get(Key key, long revision, ReadConsistency consistency) implements Read<ReadReply> {
+    /** Stands for the current revision. */
+    public static final long NOW = -1;
+
+    @Override
+    public Get linearizable() {
+      return consistency == ReadConsistency.LINEARIZABLE
+          ? this
+          : new Get(key, revision, ReadConsistency.LINEARIZABLE);
+    }
+
+    @Override
+    public ReadReply failed(ReadFailure why) {
+      return why;
+    }
+  }
+
+  /** Reads a page of keys. */
+  record Scan(PageQuery query) implements Read<PageReply> {
+    @Override
+    public ReadConsistency consistency() {
+      return query.consistency();
+    }
+
+    @Override
+    public Scan linearizable() {
+      return new Scan(query.withConsistency(ReadConsistency.LINEARIZABLE));
+    }
+
+    @Override
+    public PageReply failed(ReadFailure why) {
+      return why;
+    }
+  }
+
+  /** Writes a key. */
+  record Put(Command.Put put, @Nullable RequestId id) implements PlainWrite {
+    @Override
+    public Stream<Long> leases() {
+      return put.lease() == Command.NO_LEASE ? Stream.empty() : Stream.of(put.lease());
+    }
+  }
+
+  /** Deletes a key. */
+  record Delete(Key key, Precondition precondition, @Nullable RequestId id) implements PlainWrite {}
+
+  /** Makes several changes at once. */
+  record Batch(List<Command.Change> changes, @Nullable RequestId id) implements PlainWrite {
+    /** Keeps its own copy of the list. */
+    public Batch {
+      changes = List.copyOf(changes);
+    }
+
+    @Override
+    public Stream<Long> leases() {
+      return leasesOf(changes.stream());
+    }
+  }
+
+  /** Changes how long a key lives. */
+  record SetTimeToLive(Key key, @Nullable Duration timeToLive, @Nullable RequestId id)
+      implements PlainWrite {}
+
+  /** Runs a transaction. */
+  record Txn(Transaction transaction, @Nullable RequestId id) implements Write<TxnReply> {
+    @Override
+    public Stream<Long> leases() {
+      Command.Txn command = transaction.command();
+      return leasesOf(Stream.concat(command.then().stream(), command.otherwise().stream()));
+    }
+
+    @Override
+    public TxnReply failed(WriteReply why) {
+      return new TxnReply.Failed(why);
+    }
+
+    @Override
+    public @Nullable WriteReply failure(TxnReply reply) {
+      return reply instanceof TxnReply.Failed(WriteReply why) ? why : null;
+    }
+  }
+
+  /** Runs an ordered transaction. */
+  record OrderedTxn(OrderedTransaction transaction, @Nullable RequestId id)
+      implements Write<OrderedTxnReply> {
+    @Override
+    public Stream<Long> leases() {
+      return transaction.leases();
+    }
+
+    @Override
+    public OrderedTxnReply failed(WriteReply why) {
+      return new OrderedTxnReply.Failed(why);
+    }
+
+    @Override
+    public @Nullable WriteReply failure(OrderedTxnReply reply) {
+      return reply instanceof OrderedTxnReply.Failed(WriteReply why) ? why : null;
+    }
+  }
+
+  /** Deletes ranges of keys. */
+  record DeleteRange(RangeDeletion deletion, @Nullable RequestId id)
+      implements Write<RangeDeletionReply> {
+    @Override
+    public RangeDeletionReply failed(WriteReply why) {
+      return new RangeDeletionReply.Stopped(0, why);
+    }
+
+    @Override
+    public @Nullable WriteReply failure(RangeDeletionReply reply) {
+      return reply instanceof RangeDeletionReply.Stopped(long _, WriteReply why) ? why : null;
+    }
+  }
+
+  /** Drops history. */
+  record Compact(long revision) implements PlainWrite {}
+
+  /** Makes the revisions go on above those of another store. */
+  record BumpRevision(long above) implements PlainWrite {}
+
+  private static Stream<Long> leasesOf(Stream<Command.Change> changes) {
+    return changes
+        .map(change -> change instanceof Command.Put put ? put.lease() : Command.NO_LEASE)
+        .filter(lease -> lease != Command.NO_LEASE);
+  }
+}

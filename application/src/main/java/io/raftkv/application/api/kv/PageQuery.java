@@ -1,0 +1,64 @@
+package io.raftkv.application.api.kv;
+
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import java.util.List;
+
+/**
+ * A query for one page of keys.
+ *
+ * @param ranges the ranges to scan, ascending and disjoint
+ * @param revision the revision at which to read the keys; 0 for the current one
+ * @param limit the greatest number of keys, at least 1
+ * @param valueBytes the greatest total size of the values, in bytes. The first key is returned
+ *     whatever its size. This limit is for scans whose values are sent.
+ * @param counts whether to count all keys of the ranges, even those beyond the limits
+ */
+public record PageQuery(
+    List<KeyRange> ranges,
+    long revision,
+    boolean reverse,
+    int limit,
+    long valueBytes,
+    ReadConsistency consistency,
+    boolean counts) {
+  /** Keeps its own copy of the list. */
+  public PageQuery {
+    ranges = List.copyOf(ranges);
+  }
+
+  /** Creates a query that does not count. */
+  public PageQuery(
+      List<KeyRange> ranges,
+      long revision,
+      boolean reverse,
+      int limit,
+      long valueBytes,
+      ReadConsistency consistency) {
+    this(ranges, revision, reverse, limit, valueBytes, consistency, false);
+  }
+
+  /** Creates a query for one range at the current revision. */
+  public PageQuery(
+      KeyRange range, boolean reverse, int limit, long valueBytes, ReadConsistency consistency) {
+    this(List.of(range), 0, reverse, limit, valueBytes, consistency);
+  }
+
+  /** Returns the same query for other ranges. */
+  public PageQuery withRanges(List<KeyRange> others) {
+    return new PageQuery(others, revision, reverse, limit, valueBytes, consistency, counts);
+  }
+
+  /** Returns the same query with another consistency. */
+  public PageQuery withConsistency(ReadConsistency other) {
+    return new PageQuery(ranges, revision, reverse, limit, valueBytes, other, counts);
+  }
+
+  /** Returns the ranges that are left to scan after this key. */
+  public List<KeyRange> rangesAfter(Key last) {
+    return ranges.stream()
+        .map(range -> reverse ? range.to(last, false) : range.from(last, false))
+        .filter(range -> !range.isEmpty())
+        .toList();
+  }
+}

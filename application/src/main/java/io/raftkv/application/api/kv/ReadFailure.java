@@ -1,0 +1,19 @@
+package io.raftkv.application.api.kv;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.domain.access.Denial;
+
+/** The reason why a read of one key, or of a page of keys, returned nothing. */
+public sealed interface ReadFailure extends ReadReply, PageReply {
+  /** The revision is no longer kept. The oldest kept revision is {@code oldestRevision}. */
+  record Compacted(long oldestRevision) implements ReadFailure {}
+
+  /** The store has not reached the revision yet. */
+  record NotYet(long storeRevision) implements ReadFailure {}
+
+  /** The caller may not read the keys. The reply does not tell whether they exist. */
+  record Denied(Denial why) implements ReadFailure {}
+
+  /** The node did not serve the read. */
+  record Refused(Refusal why) implements ReadFailure {}
+}

@@ -1,0 +1,3 @@
+/** The port for locks and elections. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.application.api.lock;

@@ -1,0 +1,3 @@
+/** The port for watches. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.application.api.watch;

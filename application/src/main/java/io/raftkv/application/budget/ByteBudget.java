@@ -1,0 +1,69 @@
+package io.raftkv.application.budget;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * A limit on the memory that the whole node uses for one purpose. Callers give back exactly as many
+ * bytes as they took. Thread-safe.
+ */
+public final class ByteBudget {
+  /** The size up to which a request is not counted. It takes no more than its headers may. */
+  public static final int SMALL_BYTES = 8 << 10;
+
+  private final long bytesMax;
+  private final AtomicLong taken = new AtomicLong();
+
+  /** Creates a budget of this many bytes. */
+  public ByteBudget(long bytesMax) {
+    this.bytesMax = bytesMax;
+  }
+
+  /** Takes the bytes if enough are left. Close to the limit, two calls at once may both fail. */
+  public boolean take(long bytes) {
+    if (taken.addAndGet(bytes) <= bytesMax) {
+      return true;
+    }
+    give(bytes);
+    return false;
+  }
+
+  /** Gives back bytes that were taken. */
+  public void give(long bytes) {
+    taken.addAndGet(-bytes);
+  }
+
+  /** Returns the number of bytes taken. */
+  public long taken() {
+    return taken.get();
+  }
+
+  /** Returns an empty share. */
+  public Share newShare() {
+    return new Share();
+  }
+
+  /** The bytes that one caller has taken. Thread-safe. */
+  public final class Share {
+    private long counted; // guarded by this
+
+    private Share() {}
+
+    /** Sets the size, and returns whether the budget has allowed that. Small sizes always fit. */
+    public synchronized boolean resize(long bytes) {
+      long more = (bytes > SMALL_BYTES ? bytes : 0) - counted;
+      if (more > 0 && !take(more)) {
+        return false;
+      }
+      if (more < 0) {
+        give(-more);
+      }
+      counted += more;
+      return true;
+    }
+
+    /** Gives all bytes back. */
+    public void release() {
+      var _ = resize(0);
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package io.raftkv.application.budget;
+
+import io.raftkv.application.api.kv.OrderedTransaction;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of the {@link ResponseBudget} that one request holds, from before its answer is built
+ * until the answer has left the node. Thread-safe; no method blocks. After a wait, the futures
+ * complete on a thread of the common pool.
+ */
+public final class Reservation implements AutoCloseable {
+  /** The most that a write reserves for its list of keys, before it knows their sizes. */
+  private static final long WRITE_BYTES_MAX = 4L << 20;
+
+  private final ResponseBudget budget;
+  private final Runnable disconnect;
+  private volatile boolean isUsed; // until then, nothing needs the budget's lock
+  private volatile boolean isCancelled;
+  private volatile @Nullable WatchBuffer events;
+
+  // Guarded by the budget.
+  ResponseBudget.@Nullable Pool pool;
+  long bytes;
+  boolean isSending;
+  long readDeadline;
+
+  Reservation(ResponseBudget budget, Runnable disconnect) {
+    this.budget = budget;
+    this.disconnect = disconnect;
+  }
+
+  /**
+   * Reads, and reserves the memory for the answer. If the memory is taken, the reply is dropped and
+   * read again later, so that a waiting request holds no keys.
+   *
+   * @param size returns the memory for the answer to a reply, in bytes
+   * @return the reply; empty if the request has waited in vain, or its client is gone
+   */
+  public <T> CompletableFuture<Optional<T>> read(
+      Supplier<CompletableFuture<T>> read, ToLongFunction<T> size) {
+    return read(read, size, OptionalLong.empty());
+  }
+
+  private <T> CompletableFuture<Optional<T>> read(
+      Supplier<CompletableFuture<T>> read, ToLongFunction<T> size, OptionalLong deadline) {
+    return read.get()
+        .thenCompose(
+            reply -> {
+              long needed = size.applyAsLong(reply);
+              if (resize(needed)) {
+                return CompletableFuture.completedFuture(Optional.of(reply));
+              }
+              long end = deadline.orElseGet(budget::deadline);
+              return await(needed, end, () -> read(read, size, OptionalLong.of(end)));
+            });
+  }
+
+  /**
+   * Writes, and reserves the memory for the answer. A write is refused only before it is made.
+   * Afterwards its answer waits as long as necessary, ahead of all other requests.
+   *
+   * @param keys the most keys that the answer can have
+   * @param size returns the memory for the answer to a reply, in bytes
+   * @return the reply; empty if the write was not made, or its client is gone
+   */
+  public <T> CompletableFuture<Optional<T>> write(
+      long keys, Supplier<CompletableFuture<T>> write, ToLongFunction<T> size) {
+    long listBytes =
+        Math.min(keys, WRITE_BYTES_MAX / ResponseBudget.KEY_BYTES) * ResponseBudget.KEY_BYTES;
+    // The waiting answers of writes hold their values, so their number must not grow without end.
+    long first =
+        keys > 0 && budget.isBehindWrites()
+            ? Math.max(listBytes, ResponseBudget.SMALL_BYTES + 1)
+            : listBytes;
+    Supplier<CompletableFuture<Optional<T>>> made =
+        () -> write.get().thenCompose(reply -> written(reply, size.applyAsLong(reply)));
+    return resize(first) ? made.get() : await(first, budget.deadline(), made);
+  }
+
+  /**
+   * Runs a transaction as a {@link #read} if it writes nothing, and otherwise as a {@link #write}.
+   */
+  public <T> CompletableFuture<Optional<T>> run(
+      OrderedTransaction transaction, Supplier<CompletableFuture<T>> run, ToLongFunction<T> size) {
+    return transaction.onlyReads()
+        ? read(run, size)
+        : write(transaction.readKeysAtMost(), run, size);
+  }
+
+  private <T> CompletableFuture<Optional<T>> written(T reply, long needed) {
+    return resize(needed)
+        ? CompletableFuture.completedFuture(Optional.of(reply))
+        : budget
+            .await(this, needed, 0, true)
+            .thenApply(isGranted -> isGranted ? Optional.of(reply) : Optional.empty());
+  }
+
+  private <T> CompletableFuture<Optional<T>> await(
+      long needed, long deadline, Supplier<CompletableFuture<Optional<T>>> then) {
+    return budget
+        .await(this, needed, deadline, false)
+        .thenCompose(
+            isGranted -> {
+              if (isGranted) {
+                return then.get();
+              }
+              countRefusal();
+              return CompletableFuture.completedFuture(Optional.empty());
+            });
+  }
+
+  /** Reserves the memory for an answer that cannot wait. Returns false if it must be refused. */
+  public boolean tryReserve(long needed) {
+    boolean fits = resize(needed);
+    if (!fits) {
+      countRefusal();
+    }
+    return fits;
+  }
+
+  /** Counts an answer that exists already and must not be refused, even beyond the budget. */
+  public void force(long needed) {
+    if (needed > ResponseBudget.UNCOUNTED_BYTES) {
+      isUsed = true;
+      budget.force(this, needed);
+    }
+  }
+
+  private void countRefusal() {
+    if (!isCancelled) {
+      budget.countRefusal();
+    }
+  }
+
+  private boolean resize(long needed) {
+    if (needed <= ResponseBudget.UNCOUNTED_BYTES && !isUsed) {
+      return true;
+    }
+    isUsed = true;
+    return budget.tryResize(this, needed);
+  }
+
+  /**
+   * Returns the buffer for a request that is answered by the events of watches. Call this method
+   * once. The buffer ends with the reservation.
+   *
+   * @param isRead returns whether the client has read most of what was sent; any thread may ask
+   */
+  public WatchBuffer forWatches(BooleanSupplier isRead) {
+    WatchBuffer buffer = new WatchBuffer(budget.watches, isRead, disconnect);
+    events = buffer;
+    if (isCancelled) {
+      buffer.close();
+    }
+    return buffer;
+  }
+
+  /** Returns whether the request has asked for memory. */
+  public boolean isUsed() {
+    return isUsed;
+  }
+
+  /** Notes that the answer is built, and waits only for its client to read it. */
+  public void startSending() {
+    if (isUsed) {
+      budget.startSending(this);
+    }
+  }
+
+  /** Notes that the client is gone. An answer that is being built keeps its memory until closed. */
+  public void cancel() {
+    isCancelled = true;
+  }
+
+  boolean isCancelled() {
+    return isCancelled;
+  }
+
+  void disconnect() {
+    disconnect.run();
+  }
+
+  /** Gives the memory back. Closing a reservation again has no effect. */
+  @Override
+  public void close() {
+    isCancelled = true;
+    if (isUsed) {
+      budget.release(this);
+    }
+    WatchBuffer buffer = events;
+    if (buffer != null) {
+      buffer.close();
+    }
+  }
+}

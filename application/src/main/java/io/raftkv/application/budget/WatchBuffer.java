@@ -1,0 +1,217 @@
+package io.raftkv.application.budget;
+
+import io.raftkv.application.api.watch.ResumeToken;
+import io.raftkv.application.api.watch.Watch;
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.api.watch.Watches;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.VersionedValue;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The events of one stream that its client has not read yet, as a part of the node's budget for
+ * them. A large signal reaches its watcher, which copies the values, only when there is memory for
+ * it. Small signals never wait. Thread-safe.
+ */
+public final class WatchBuffer {
+  /** The largest signal that needs no memory from the budget. */
+  private static final int SMALL_BYTES = 16 << 10;
+
+  /** The approximate size of the small events in a transport that takes no more. */
+  private static final int FULL_BYTES = 64 << 10;
+
+  /** The approximate size of an event besides its key and values. */
+  private static final int EVENT_BYTES = 128;
+
+  private final WatchBudget budget;
+  private final BooleanSupplier isRead;
+  private final Runnable disconnect;
+
+  // Written under the lock of the budget.
+  volatile long bytes;
+  boolean isSending;
+  boolean isClosed;
+  long readDeadline;
+
+  WatchBuffer(WatchBudget budget, BooleanSupplier isRead, Runnable disconnect) {
+    this.budget = budget;
+    this.isRead = isRead;
+    this.disconnect = disconnect;
+  }
+
+  /**
+   * Opens a watch whose events go to this stream.
+   *
+   * @param withPrevious whether the events also show the values that were replaced
+   */
+  public Watch open(Watches watches, WatchQuery query, boolean withPrevious, Watcher watcher) {
+    CountedWatcher counted = new CountedWatcher(watcher, withPrevious);
+    Watch watch = watches.open(query, counted);
+    counted.watch.complete(watch);
+    return watch;
+  }
+
+  boolean isRead() {
+    return isRead.getAsBoolean();
+  }
+
+  void disconnect() {
+    disconnect.run();
+  }
+
+  void close() {
+    budget.close(this);
+  }
+
+  private static long bytes(WatchSignal signal, boolean withPrevious) {
+    long sum = 0;
+    if (signal instanceof WatchSignal.Changed changed) {
+      for (KeyChange change : changed.shown()) {
+        sum += EVENT_BYTES + change.key().size() + bytes(change.now());
+        sum += withPrevious ? bytes(change.before()) : 0;
+      }
+    } else if (signal instanceof WatchSignal.Initial part) {
+      for (KeyEntry entry : part.entries()) {
+        sum += EVENT_BYTES + entry.key().size() + bytes(entry.versioned());
+      }
+    }
+    return sum;
+  }
+
+  private static long bytes(@Nullable VersionedValue version) {
+    return version == null || version.isTombstone() ? 0 : version.value().size();
+  }
+
+  private record Held(WatchSignal signal, @Nullable ResumeToken after) {}
+
+  /** A watcher that holds signals back. They share their values with the store's history. */
+  private final class CountedWatcher implements Watcher, WatchBudget.Waiter {
+    private final Watcher watcher;
+    private final boolean withPrevious;
+    private final CompletableFuture<Watch> watch = new CompletableFuture<>();
+    private volatile boolean hasTurn;
+    // Only used by the thread of the signals.
+    private final Deque<Held> held = new ArrayDeque<>(1);
+    private boolean hasTaken; // since the last pause
+
+    CountedWatcher(Watcher watcher, boolean withPrevious) {
+      this.withPrevious = withPrevious;
+      this.watcher = watcher;
+    }
+
+    @Override
+    public boolean isReady() {
+      return held.isEmpty() && hasRoom();
+    }
+
+    private boolean hasRoom() {
+      boolean hasRoom = watcher.isReady();
+      if (hasRoom && bytes > 0) {
+        budget.releaseIfRead(WatchBuffer.this);
+      } else if (!hasRoom && bytes == 0 && !isRead()) {
+        budget.countFull(WatchBuffer.this, FULL_BYTES);
+      }
+      return hasRoom;
+    }
+
+    @Override
+    public void next(WatchSignal signal) {
+      offer(signal, null);
+    }
+
+    @Override
+    public void next(WatchSignal signal, ResumeToken after) {
+      offer(signal, after);
+    }
+
+    private void offer(WatchSignal signal, @Nullable ResumeToken after) {
+      if (signal instanceof WatchSignal.Ended why) {
+        end(why);
+      } else if (held.isEmpty() && take(signal)) {
+        pass(signal, after);
+      } else {
+        if (signal instanceof WatchSignal.Progress
+            && held.getLast().signal() instanceof WatchSignal.Progress) {
+          held.removeLast();
+        }
+        held.add(new Held(signal, after));
+      }
+    }
+
+    /** Ends the watch without the signals that are held back. The client resumes before them. */
+    private void end(WatchSignal.Ended why) {
+      WatchSignal.Ended told = why;
+      if (!held.isEmpty()) {
+        budget.stopWaiting(this);
+        if (why instanceof WatchSignal.Compacted(long resume, long oldest) && resume > 0) {
+          told =
+              new WatchSignal.Compacted(
+                  held.getFirst().signal() instanceof WatchSignal.Changed first
+                      ? first.of().revision()
+                      : 0,
+                  oldest);
+        }
+        held.clear();
+      }
+      watcher.next(told);
+      startSending();
+    }
+
+    private boolean take(WatchSignal signal) {
+      long needed = bytes(signal, withPrevious);
+      if (needed <= SMALL_BYTES) {
+        return true;
+      }
+      boolean isTaken = budget.take(WatchBuffer.this, needed, this, hasTurn);
+      hasTurn = false;
+      hasTaken |= isTaken;
+      return isTaken;
+    }
+
+    private void pass(WatchSignal signal, @Nullable ResumeToken after) {
+      if (after == null) {
+        watcher.next(signal);
+      } else {
+        watcher.next(signal, after);
+      }
+    }
+
+    @Override
+    public void pause() {
+      boolean wasHolding = !held.isEmpty();
+      while (!held.isEmpty() && hasRoom() && take(held.getFirst().signal())) {
+        Held first = held.removeFirst();
+        pass(first.signal(), first.after());
+      }
+      watcher.pause();
+      startSending();
+      if (wasHolding && held.isEmpty()) {
+        resume();
+      }
+    }
+
+    private void startSending() {
+      if (hasTaken) {
+        hasTaken = false;
+        budget.startSending(WatchBuffer.this);
+      }
+    }
+
+    @Override
+    public void retry() {
+      hasTurn = true;
+      resume(); // a call of pause() follows
+    }
+
+    private void resume() {
+      var _ = watch.thenAccept(Watch::ready);
+    }
+  }
+}

@@ -1,0 +1,331 @@
+package io.raftkv.application.lease;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.port.log.LeaderTerm;
+import io.raftkv.application.port.log.LeaseRenewer;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.state.ChangeListener;
+import io.raftkv.domain.state.StateMachine;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures the time of all leases while this node leads, and proposes the end of those that nobody
+ * renews. Renewals change only this clock; they are not logged. Thread-safe.
+ *
+ * <p>No lease may end early for a client that is alive, so only time in which clients could renew
+ * counts:
+ *
+ * <ul>
+ *   <li>The clock advances at a tick, and only if a quorum still follows this node then. So it
+ *       stands still while the node is cut off.
+ *   <li>It advances by {@link #COUNTED_NANOS_MAX} at most, however long ago the last tick was. So
+ *       it leaves out the time during which the process or the machine was suspended.
+ *   <li>A node that becomes the leader gives each lease its full time again. The end of a lease is
+ *       void unless it is applied in the term in which it was decided.
+ * </ul>
+ *
+ * <p>A renewal takes effect at once, and is answered after a quorum has confirmed that this node
+ * led when the renewal came. So a later leader has taken over after that moment, and cannot end the
+ * lease within the answered time.
+ */
+public final class LeaseExpirer implements LeaseRenewer, ChangeListener {
+  /** The time between two ticks. */
+  public static final Duration PERIOD = Duration.ofMillis(100);
+
+  /** The longest time that counts between two ticks. */
+  private static final long COUNTED_NANOS_MAX = 2 * PERIOD.toNanos();
+
+  /** The number of leases that end together. Other writes wait for their keys to be removed. */
+  private static final int ENDED_AT_ONCE = 500;
+
+  private static final Comparator<Timer> BY_TIME =
+      Comparator.comparingLong((Timer timer) -> timer.checkNanos)
+          .thenComparingLong(timer -> timer.lease.id());
+
+  private final StateMachine machine;
+  private final LeaderTerm leader;
+  private final Function<Command, CompletableFuture<WriteReply>> log;
+  private final LongSupplier nanoTime;
+
+  private final LongAdder expired = new LongAdder();
+
+  // Guarded by this.
+  private final Map<Long, Timer> timers = new HashMap<>();
+  private final TreeSet<Timer> byTime = new TreeSet<>(BY_TIME);
+  private long term = LeaderTerm.NONE;
+  private long countedNanos; // the time of the leases' clock at the last tick
+  private long tickNanos; // the time of the system at the last tick
+  private boolean confirming;
+  private boolean ending; // whether a proposal is under way
+
+  /**
+   * The end of a lease. A renewal only moves {@code endNanos}. The timer moves within the order
+   * when its old time comes, so once in a time to live at most.
+   */
+  private static final class Timer {
+    private final Lease lease;
+    private long endNanos;
+    private long checkNanos; // changed only outside of the order
+    private boolean isEnding; // whether the end was proposed and may be applied
+
+    Timer(Lease lease, long nowNanos) {
+      this.lease = lease;
+      renew(nowNanos);
+      checkNanos = endNanos;
+    }
+
+    void renew(long nowNanos) {
+      endNanos = nowNanos + lease.timeToLiveMillis() * 1_000_000;
+    }
+  }
+
+  /**
+   * Creates a clock, which must be told the changes of the leases.
+   *
+   * @param log proposes a command, and returns its outcome
+   */
+  public LeaseExpirer(
+      StateMachine machine,
+      LeaderTerm leader,
+      Function<Command, CompletableFuture<WriteReply>> log,
+      LongSupplier nanoTime) {
+    this.machine = machine;
+    this.leader = leader;
+    this.log = log;
+    this.nanoTime = nanoTime;
+    this.tickNanos = nanoTime.getAsLong();
+  }
+
+  /** Counts the time since the last tick. One thread calls this once in a {@link #PERIOD}. */
+  public void tick() {
+    long current = leader.current();
+    synchronized (this) {
+      if (current == LeaderTerm.NONE) {
+        forget();
+      }
+      if (!enter(current) || confirming) {
+        return;
+      }
+      if (timers.isEmpty()) {
+        count(); // nobody's lease can end early
+        return;
+      }
+      confirming = true;
+    }
+    var _ =
+        leader
+            .confirmed()
+            .whenComplete((confirmed, fault) -> ticked(current, fault == null ? confirmed : -1));
+  }
+
+  private void ticked(long began, long confirmed) {
+    synchronized (this) {
+      confirming = false;
+      if (confirmed != began || term != began) {
+        return;
+      }
+      count();
+    }
+    endOverdue(began);
+  }
+
+  private void count() {
+    long now = nanoTime.getAsLong();
+    countedNanos = nowNanos(now);
+    tickNanos = now;
+  }
+
+  /**
+   * Returns the time of the leases' clock. It is never ahead of what the next tick will count, so a
+   * lease that is renewed now gets its full time.
+   */
+  private long nowNanos(long systemNanos) {
+    return countedNanos + Math.min(systemNanos - tickNanos, COUNTED_NANOS_MAX);
+  }
+
+  /** Returns whether this is the latest term, after a new one has begun if need be. */
+  private boolean enter(long current) {
+    if (current > term) {
+      forget();
+      term = current;
+      long now = nowNanos(nanoTime.getAsLong());
+      machine.leases().all().forEach(lease -> begin(lease, now));
+    }
+    return current == term && current != LeaderTerm.NONE;
+  }
+
+  private void forget() {
+    term = LeaderTerm.NONE;
+    ending = false;
+    timers.clear();
+    byTime.clear();
+  }
+
+  /** Begins to measure the lease's time, unless another group does. */
+  private void begin(Lease lease, long now) {
+    if (!lease.isCopy()) {
+      add(new Timer(lease, now));
+    }
+  }
+
+  private void add(Timer timer) {
+    timers.put(timer.lease.id(), timer);
+    byTime.add(timer);
+  }
+
+  /** Proposes the end of some leases, and then of more, as long as there are any. */
+  private void endOverdue(long began) {
+    List<Timer> overdue;
+    synchronized (this) {
+      overdue = term == began && !ending ? takeOverdue() : List.of();
+      if (overdue.isEmpty()) {
+        return;
+      }
+      ending = true;
+    }
+    List<Command.OverdueLease> leases =
+        overdue.stream()
+            .map(timer -> new Command.OverdueLease(timer.lease.id(), timer.lease.grantIndex()))
+            .toList();
+    var _ =
+        log.apply(new Command.EndLeases(began, leases))
+            .whenComplete(
+                (reply, _) -> {
+                  // A lease stays for now if a transaction over several shards has claimed its
+                  // keys.
+                  boolean applied =
+                      reply instanceof WriteReply.Applied(Outcome.LeasesEnded all)
+                          && all.leases() == leases.size();
+                  if (reply instanceof WriteReply.Applied(Outcome.LeasesEnded ended)) {
+                    expired.add(ended.leases());
+                  }
+                  synchronized (this) {
+                    if (term != began) {
+                      return;
+                    }
+                    ending = false;
+                    if (!applied) {
+                      overdue.forEach(timer -> keep(timer, reply instanceof WriteReply.Refused));
+                    }
+                  }
+                  if (applied) {
+                    endOverdue(began);
+                  }
+                });
+  }
+
+  /** Returns the number of leases that this node has ended because nobody renewed them. */
+  public long expired() {
+    return expired.sum();
+  }
+
+  private List<Timer> takeOverdue() {
+    List<Timer> overdue = new ArrayList<>();
+    while (overdue.size() < ENDED_AT_ONCE
+        && !byTime.isEmpty()
+        && byTime.first().checkNanos <= countedNanos) {
+      Timer first = byTime.removeFirst();
+      if (first.endNanos <= countedNanos) {
+        first.isEnding = true;
+        overdue.add(first);
+      } else {
+        first.checkNanos = first.endNanos;
+        byTime.add(first);
+      }
+    }
+    return overdue;
+  }
+
+  /**
+   * Puts back a lease whose end was not applied, until the next tick.
+   *
+   * @param canRenew whether the end will certainly never be applied
+   */
+  private void keep(Timer timer, boolean canRenew) {
+    if (timers.get(timer.lease.id()) == timer) {
+      timer.isEnding = !canRenew;
+      timer.checkNanos = countedNanos; // leases that cannot end must not keep others waiting
+      byTime.add(timer);
+    }
+  }
+
+  /** Answers as the leader. */
+  @Override
+  public CompletableFuture<Response> ask(Request question) {
+    long current = leader.current();
+    Response answer;
+    synchronized (this) {
+      answer = enter(current) ? answer(question) : new Response.Refused(Refusal.NO_LEADER);
+    }
+    return answer instanceof Response.Refused
+        ? CompletableFuture.completedFuture(answer)
+        : leader
+            .confirmed()
+            .thenApply(
+                confirmed ->
+                    confirmed == current ? answer : new Response.Refused(Refusal.NO_LEADER));
+  }
+
+  private Response answer(Request question) {
+    if (machine.directory().revision() > question.directoryRevision()) {
+      return new Response.AccessChanged();
+    }
+    long now = nowNanos(nanoTime.getAsLong());
+    List<Long> millis = new ArrayList<>(question.renewed().size() + question.asked().size());
+    for (long id : question.renewed()) {
+      Timer timer = timers.get(id);
+      if (timer != null && !timer.isEnding) {
+        timer.renew(now);
+      }
+      millis.add(timer != null && timer.isEnding ? ENDING : remainingMillis(timer, now));
+    }
+    for (long id : question.asked()) {
+      millis.add(remainingMillis(timers.get(id), now));
+    }
+    return new Response.Remaining(millis);
+  }
+
+  private static long remainingMillis(@Nullable Timer timer, long now) {
+    return timer == null ? GONE : Math.max(0, timer.endNanos - now) / 1_000_000;
+  }
+
+  /** Does nothing: the clock does not depend on keys. */
+  @Override
+  public void changed(Key key, VersionedValue newest) {}
+
+  @Override
+  public synchronized void leaseGranted(Lease lease) {
+    if (term != LeaderTerm.NONE) {
+      begin(lease, nowNanos(nanoTime.getAsLong()));
+    }
+  }
+
+  @Override
+  public synchronized void leaseEnded(Lease lease) {
+    Timer timer = timers.remove(lease.id());
+    if (timer != null) {
+      byTime.remove(timer);
+    }
+  }
+
+  @Override
+  public synchronized void replaced() {
+    forget();
+  }
+}

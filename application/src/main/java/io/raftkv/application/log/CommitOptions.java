@@ -1,0 +1,27 @@
+package io.raftkv.application.log;
+
+import java.time.Duration;
+
+/**
+ * The limits of group commit.
+ *
+ * @param batchEnabled whether several commands may share an entry and its sync
+ * @param batchCommands the greatest number of commands in an entry
+ * @param batchBytes the approximate greatest size of an entry; a larger command gets an entry of
+ *     its own
+ * @param batchWait how long a batch may gather while the log is busy. After that, the next command
+ *     that arrives sends the batch without waiting for the entry in progress. A batch never waits
+ *     for an idle log.
+ * @param queueCommands the greatest number of waiting commands; beyond it, callers are refused at
+ *     once
+ * @param queueBytes the approximate greatest size of all waiting commands
+ * @param deadline the longest time that a caller waits for an outcome
+ */
+public record CommitOptions(
+    boolean batchEnabled,
+    int batchCommands,
+    long batchBytes,
+    Duration batchWait,
+    int queueCommands,
+    long queueBytes,
+    Duration deadline) {}

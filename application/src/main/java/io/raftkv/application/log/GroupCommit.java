@@ -1,0 +1,311 @@
+package io.raftkv.application.log;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.port.log.ReplicatedLog;
+import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.Outcome;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gathers commands into batches in front of the log, and sends each batch as soon as the log can
+ * take it. An idle log gets a single command at once. Under load the batches grow by themselves.
+ *
+ * <p>Thread-safe. Group commit has no thread of its own: it runs on the threads that submit
+ * commands, and on those that complete the log's futures.
+ */
+public final class GroupCommit {
+  private final ReplicatedLog log;
+  private final CommitOptions options;
+  private final InstantSource clock;
+  private final LongSupplier nanoTime;
+  private final int depth;
+
+  private final ReentrantLock lock = new ReentrantLock();
+  // Guarded by lock.
+  private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+  private final Set<InFlight> inFlight = new LinkedHashSet<>();
+  private long queuedBytes;
+  private boolean closed;
+
+  /** The number of calls to {@link #pump} that have not been served. One thread serves them all. */
+  private final AtomicInteger pumps = new AtomicInteger();
+
+  /**
+   * Creates group commit for a log that has been started.
+   *
+   * @param clock the clock that timestamps batches
+   * @param nanoTime a monotonic clock in nanoseconds, for deadlines
+   */
+  public GroupCommit(
+      ReplicatedLog log, CommitOptions options, InstantSource clock, LongSupplier nanoTime) {
+    this.log = log;
+    this.options = options;
+    this.clock = clock;
+    this.nanoTime = nanoTime;
+    this.depth = options.batchEnabled() ? log.pipelineDepth() : 1;
+  }
+
+  private record Pending(
+      Command command,
+      @Nullable RequestTrace trace,
+      int bytes,
+      long sinceNanos,
+      CompletableFuture<WriteReply> reply) {}
+
+  // Not a record, because two batches with the same contents are not equal.
+  private static final class InFlight {
+    private final List<Pending> pending;
+
+    InFlight(List<Pending> pending) {
+      this.pending = pending;
+    }
+  }
+
+  /** Returns the time after which a caller gets an answer in any case. */
+  public Duration deadline() {
+    return options.deadline();
+  }
+
+  /** Proposes a command that does not come from a client. */
+  public CompletableFuture<WriteReply> submit(Command command) {
+    return submit(command, null);
+  }
+
+  /**
+   * Proposes the command. Does not block. The future completes on a thread of the log, on the
+   * caller's, or on the one that calls {@link #abandonOverdue}.
+   *
+   * @param trace the ids of the client's request; null if there is no request
+   */
+  public CompletableFuture<WriteReply> submit(Command command, @Nullable RequestTrace trace) {
+    Pending pending =
+        new Pending(
+            command,
+            trace != null && trace.isFromClient() ? trace : null,
+            Command.approximateBytes(command),
+            nanoTime.getAsLong(),
+            new CompletableFuture<>());
+    Refusal refusal = enqueue(pending);
+    if (refusal != null) {
+      return CompletableFuture.completedFuture(new WriteReply.Refused(refusal));
+    }
+    pump();
+    return pending.reply();
+  }
+
+  private @Nullable Refusal enqueue(Pending pending) {
+    lock.lock();
+    try {
+      if (closed) {
+        return Refusal.SHUTTING_DOWN;
+      }
+      if (queue.size() >= options.queueCommands()
+          || (!queue.isEmpty() && queuedBytes + pending.bytes() > options.queueBytes())) {
+        return Refusal.OVERLOADED;
+      }
+      queue.add(pending);
+      queuedBytes += pending.bytes();
+      return null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Sends every batch that may be sent now. The loop avoids recursion if the log completes a batch
+   * at once.
+   */
+  private void pump() {
+    if (pumps.getAndIncrement() != 0) {
+      return;
+    }
+    int served = 1;
+    do {
+      for (InFlight next = nextBatch(); next != null; next = nextBatch()) {
+        send(next);
+      }
+      served = pumps.addAndGet(-served);
+    } while (served != 0);
+  }
+
+  private void send(InFlight batch) {
+    List<Command> commands = new ArrayList<>(batch.pending.size());
+    List<RequestTrace> traces = List.of(); // allocated only if a trace is to be sent
+    for (Pending one : batch.pending) {
+      commands.add(one.command());
+      if (one.trace() != null) {
+        traces = traces.isEmpty() ? new ArrayList<>(batch.pending.size()) : traces;
+        traces.add(one.trace());
+      }
+    }
+    CompletableFuture<AppendReply> reply;
+    try {
+      reply = log.append(new CommandBatch(clock.millis(), commands), traces);
+    } catch (RuntimeException fault) {
+      reply = CompletableFuture.failedFuture(fault);
+    }
+    var _ = reply.whenComplete((appended, fault) -> completed(batch, appended, fault));
+  }
+
+  private @Nullable InFlight nextBatch() {
+    lock.lock();
+    try {
+      if (queue.isEmpty() || inFlight.size() >= depth) {
+        return null;
+      }
+      if (!inFlight.isEmpty() && !isBatchFull() && !hasBatchWaited()) {
+        return null;
+      }
+      List<Pending> pending = new ArrayList<>(Math.min(queue.size(), batchCommands()));
+      long bytes = 0;
+      while (!queue.isEmpty() && pending.size() < batchCommands()) {
+        Pending head = queue.element();
+        if (!pending.isEmpty() && bytes + head.bytes() > options.batchBytes()) {
+          break;
+        }
+        queue.remove();
+        queuedBytes -= head.bytes();
+        bytes += head.bytes();
+        pending.add(head);
+      }
+      InFlight batch = new InFlight(pending);
+      inFlight.add(batch);
+      return batch;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private int batchCommands() {
+    return options.batchEnabled() ? options.batchCommands() : 1;
+  }
+
+  private boolean isBatchFull() {
+    return queue.size() >= batchCommands() || queuedBytes >= options.batchBytes();
+  }
+
+  private boolean hasBatchWaited() {
+    return nanoTime.getAsLong() - queue.element().sinceNanos() >= options.batchWait().toNanos();
+  }
+
+  private void completed(
+      InFlight batch, @Nullable AppendReply appended, @Nullable Throwable fault) {
+    lock.lock();
+    try {
+      inFlight.remove(batch);
+    } finally {
+      lock.unlock();
+    }
+    List<Pending> pending = batch.pending;
+    if (appended instanceof AppendReply.Refused(Refusal why)
+        && (why == Refusal.UPGRADING || why == Refusal.TOO_LARGE)
+        && pending.size() > 1) {
+      pending.forEach(this::sendAlone); // only some of the commands may be too new, or too large
+    } else if (appended == null) {
+      pending.forEach(
+          one ->
+              one.reply()
+                  .completeExceptionally(
+                      fault == null ? new IllegalStateException("the log gave no reply") : fault));
+    } else {
+      for (int i = 0; i < pending.size(); i++) {
+        pending.get(i).reply().complete(replyOf(appended, i));
+      }
+    }
+    pump();
+  }
+
+  private void sendAlone(Pending one) {
+    InFlight batch = new InFlight(List.of(one));
+    lock.lock();
+    try {
+      inFlight.add(batch);
+    } finally {
+      lock.unlock();
+    }
+    send(batch);
+  }
+
+  private static WriteReply replyOf(AppendReply appended, int position) {
+    return switch (appended) {
+      case AppendReply.Applied applied ->
+          switch (applied.outcomes().get(position)) {
+            case Outcome.Denied(Denial why) -> new WriteReply.Denied(why);
+            case Outcome.WrongShard _ -> new WriteReply.Refused(Refusal.MOVED);
+            case Outcome outcome -> new WriteReply.Applied(outcome);
+          };
+      case AppendReply.Refused refused -> new WriteReply.Refused(refused.why());
+      case AppendReply.Unknown unknown -> new WriteReply.Unknown(unknown.reason());
+    };
+  }
+
+  /**
+   * Answers the callers whose deadline has passed. Waiting commands are refused and will not be
+   * proposed. Commands in progress get an unknown outcome. If the log has no leader, the waiting
+   * callers are told so. Call this method at regular intervals.
+   */
+  public void abandonOverdue() {
+    long now = nanoTime.getAsLong();
+    long limit = options.deadline().toNanos();
+    List<Pending> refused = new ArrayList<>();
+    List<Pending> unknown = new ArrayList<>();
+    lock.lock();
+    try {
+      for (Iterator<Pending> all = queue.iterator(); all.hasNext(); ) {
+        Pending pending = all.next();
+        if (now - pending.sinceNanos() < limit) {
+          break;
+        }
+        all.remove();
+        queuedBytes -= pending.bytes();
+        refused.add(pending);
+      }
+      for (InFlight batch : inFlight) {
+        for (Pending pending : batch.pending) {
+          if (now - pending.sinceNanos() >= limit) {
+            unknown.add(pending);
+          }
+        }
+      }
+    } finally {
+      lock.unlock();
+    }
+    if (!refused.isEmpty()) {
+      Refusal why = log.obstacle() == Refusal.NO_LEADER ? Refusal.NO_LEADER : Refusal.TIMED_OUT;
+      refused.forEach(p -> p.reply().complete(new WriteReply.Refused(why)));
+    }
+    unknown.forEach(
+        p ->
+            p.reply()
+                .complete(
+                    new WriteReply.Unknown(
+                        "no outcome within " + options.deadline() + "; it may still be applied")));
+  }
+
+  /** Refuses all later commands. Commands that were taken before still complete. Idempotent. */
+  public void close() {
+    lock.lock();
+    try {
+      closed = true;
+    } finally {
+      lock.unlock();
+    }
+  }
+}

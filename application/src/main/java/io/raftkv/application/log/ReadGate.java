@@ -1,0 +1,76 @@
+package io.raftkv.application.log;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.port.log.ReadBarrier;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a read through once the local state is fresh enough for it. The gate also remembers whether
+ * the state has caught up with the log since the process started. Before that, the state lacks part
+ * of the log, and no decision may rest on it. Each node has one gate. Thread-safe.
+ */
+public final class ReadGate {
+  private static final CompletableFuture<ReadBarrier.Reached> OPEN =
+      CompletableFuture.completedFuture(new ReadBarrier.Reached(null));
+
+  private final ReadBarrier barrier;
+  private volatile boolean caughtUp;
+
+  /** Creates a gate that uses the barrier for linearizable reads. */
+  public ReadGate(ReadBarrier barrier) {
+    this.barrier = barrier;
+  }
+
+  /**
+   * Returns a future that completes when a read of this consistency may use the state. Does not
+   * block.
+   */
+  public CompletableFuture<ReadBarrier.Reached> whenReadable(ReadConsistency consistency) {
+    return switch (consistency) {
+      case LINEARIZABLE -> caughtUp ? barrier.reach() : barrier.reach().thenApply(this::noted);
+      case STALE -> {
+        Refusal refusal = barrier.obstacle();
+        yield refusal == null
+            ? barrier.reachShown()
+            : CompletableFuture.completedFuture(new ReadBarrier.Reached(refusal));
+      }
+    };
+  }
+
+  /** Returns why the state is wrong or will stay old; null if it is neither. Never waits. */
+  public @Nullable Refusal obstacle() {
+    return barrier.obstacle();
+  }
+
+  private ReadBarrier.Reached noted(ReadBarrier.Reached reached) {
+    if (reached.refusal() == null) {
+      caughtUp = true;
+    }
+    return reached;
+  }
+
+  /**
+   * Returns whether the state has ever held everything that was acknowledged, since the process
+   * started. The result stays true if the node is cut off later.
+   */
+  public boolean hasCaughtUp() {
+    return caughtUp;
+  }
+
+  /**
+   * Returns a future that completes once the state has caught up with the log. If that has not
+   * happened yet, this method asks the barrier, as a linearizable read does. Does not block.
+   */
+  public CompletableFuture<ReadBarrier.Reached> whenCaughtUp() {
+    return caughtUp
+        ? OPEN
+        : whenReadable(ReadConsistency.LINEARIZABLE)
+            .thenApply(
+                reached ->
+                    reached.refusal() == Refusal.TIMED_OUT // the log is still being applied
+                        ? new ReadBarrier.Reached(Refusal.RECOVERING)
+                        : reached);
+  }
+}

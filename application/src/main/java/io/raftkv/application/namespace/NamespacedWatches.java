@@ -1,0 +1,95 @@
+package io.raftkv.application.namespace;
+
+import io.raftkv.application.api.watch.ResumeToken;
+import io.raftkv.application.api.watch.Watch;
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.api.watch.Watches;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The watches of the keys below a root. */
+final class NamespacedWatches implements Watches {
+  private final Watches watches;
+  private final Namespace root;
+
+  NamespacedWatches(Watches watches, Namespace root) {
+    this.watches = watches;
+    this.root = root;
+  }
+
+  @Override
+  public Watch open(WatchQuery query, Watcher watcher) {
+    return watches.open(
+        new WatchQuery(
+            root.toStore(query.range()),
+            query.kinds(),
+            query.startRevision(),
+            query.told(),
+            query.initial(),
+            query.progressInterval(),
+            query.resume()),
+        new Watcher() {
+          @Override
+          public boolean isReady() {
+            return watcher.isReady();
+          }
+
+          @Override
+          public void next(WatchSignal signal) {
+            watcher.next(toCaller(signal));
+          }
+
+          @Override
+          public void next(WatchSignal signal, ResumeToken after) {
+            watcher.next(toCaller(signal), after);
+          }
+
+          @Override
+          public void pause() {
+            watcher.pause();
+          }
+        });
+  }
+
+  @Override
+  public boolean isInOneShard(KeyRange range) {
+    return watches.isInOneShard(root.toStore(range));
+  }
+
+  private WatchSignal toCaller(WatchSignal signal) {
+    return switch (signal) {
+      case WatchSignal.Initial(long revision, var entries, boolean last) ->
+          new WatchSignal.Initial(revision, root.toCaller(entries), last);
+      case WatchSignal.Changed(Changes of, List<KeyChange> shown) -> toCaller(of, shown);
+      case WatchSignal.Opened _, WatchSignal.Progress _, WatchSignal.Ended _ -> signal;
+    };
+  }
+
+  /** Converts the shown changes also where they stand among all changes of the revision. */
+  private WatchSignal toCaller(Changes of, List<KeyChange> shown) {
+    List<KeyChange> all = new ArrayList<>(of.changes());
+    List<KeyChange> seen = new ArrayList<>(shown.size());
+    int position = 0;
+    for (KeyChange change : shown) {
+      while (!all.get(position).equals(change)) { // both lists have the same order
+        position++;
+      }
+      KeyChange own =
+          new KeyChange(
+              change.kind(),
+              root.toCaller(change.key()),
+              change.now(),
+              change.conditional(),
+              change.before());
+      all.set(position++, own);
+      seen.add(own);
+    }
+    return new WatchSignal.Changed(
+        new Changes(of.revision(), of.index(), of.term(), of.atMillis(), all), seen);
+  }
+}

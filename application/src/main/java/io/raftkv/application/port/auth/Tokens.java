@@ -1,0 +1,35 @@
+package io.raftkv.application.port.auth;
+
+import io.raftkv.domain.access.Role;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Signs tokens, and verifies the tokens that it has signed. Thread-safe; does not block. */
+public interface Tokens {
+  /**
+   * The claims in a token.
+   *
+   * @param role the user's role at the time of issue, as information for the client; the directory
+   *     decides what the user may do
+   * @param epoch the user's epoch at the time of issue
+   * @param issuedMillis the time of issue in milliseconds since the epoch, in whole seconds like
+   *     {@code expiresMillis}
+   */
+  record Claims(
+      UUID id,
+      UUID userId,
+      String userName,
+      Role role,
+      long epoch,
+      long issuedMillis,
+      long expiresMillis) {}
+
+  /** Returns a signed token with these claims. */
+  String issue(Claims claims);
+
+  /**
+   * Returns the claims of the token. Returns null unless the token was issued here, or at another
+   * node with the same secret. This method does not check whether the token has expired.
+   */
+  @Nullable Claims verify(String token);
+}

@@ -1,0 +1,44 @@
+package io.raftkv.application.port.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+
+/**
+ * A place outside of the data folder where backups are kept: a folder, or a bucket. Thread-safe;
+ * every method blocks.
+ */
+public interface BackupStore {
+  /** A file in the place. */
+  record Stored(String name, long bytes) {}
+
+  /** Writes the contents of a file. */
+  @FunctionalInterface
+  interface Content {
+    /** Writes all contents, and leaves the stream open. */
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  /** Returns the name by which operators know the place. */
+  String describe();
+
+  /** Returns the files directly in the place, in no particular order, whoever put them there. */
+  List<Stored> list() throws IOException;
+
+  /**
+   * Stores a file durably, and replaces the file that has this name. If the call fails, no
+   * incomplete file has the name.
+   */
+  void write(String name, Content content) throws IOException;
+
+  /**
+   * Opens a file. The caller closes the stream.
+   *
+   * @throws java.io.FileNotFoundException if no file has this name
+   */
+  InputStream read(String name) throws IOException;
+
+  /** Removes a file. Does nothing if no file has this name. */
+  void remove(String name) throws IOException;
+}

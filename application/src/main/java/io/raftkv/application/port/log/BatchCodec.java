@@ -1,0 +1,54 @@
+package io.raftkv.application.port.log;
+
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.NewerFormatException;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.command.Outcome;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * Encodes batches and their outcomes. The disk and the network use the same encoding, which is
+ * deterministic. Thread-safe.
+ */
+public interface BatchCodec {
+  /** The format that every version can read. */
+  int OLDEST_FORMAT = 1;
+
+  /** The first format with leases. A version that cannot read it knows nothing about leases. */
+  int LEASES_FORMAT = 2;
+
+  /** The first format with fences. */
+  int FENCES_FORMAT = 6;
+
+  /** Returns the newest format that this version can read. */
+  int newestFormat();
+
+  /**
+   * Returns the format of an encoded batch. Each batch is written in the oldest format that can
+   * express it. So nodes of earlier versions can follow until somebody uses a feature that they do
+   * not know.
+   */
+  int formatOf(ByteBuffer encoded);
+
+  /** Encodes the batch into a new buffer, from its position to its limit. */
+  ByteBuffer encode(CommandBatch batch);
+
+  /**
+   * Decodes all of the buffer as a batch.
+   *
+   * @throws NewerFormatException if a later version has written the batch
+   * @throws MalformedBytesException if the bytes are not a batch
+   */
+  CommandBatch decode(ByteBuffer bytes) throws MalformedBytesException;
+
+  /** Encodes the outcomes into a new buffer, from its position to its limit. */
+  ByteBuffer encodeOutcomes(List<Outcome> outcomes);
+
+  /**
+   * Decodes all of the buffer as outcomes.
+   *
+   * @throws MalformedBytesException if the bytes are not outcomes that this version knows
+   */
+  List<Outcome> decodeOutcomes(ByteBuffer bytes) throws MalformedBytesException;
+}

@@ -1,0 +1,97 @@
+package io.raftkv.application.port.log;
+
+import io.raftkv.application.port.GrowthObserver;
+import io.raftkv.domain.command.LogEntry;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.snapshot.StateImage;
+import io.raftkv.domain.snapshot.StateLoader;
+import io.raftkv.domain.state.StateMachine;
+import java.util.List;
+
+/**
+ * The state that a log replicates. The log applies entries to it as they become durable, reads
+ * images of it for snapshots, and can replace it by the state in a snapshot. The apply thread
+ * changes the state; any thread may take an image of it.
+ */
+public interface ReplicatedState {
+  /** Applies the entry, and returns one outcome for each of its commands. Must not block. */
+  List<Outcome> apply(LogEntry entry);
+
+  /** Returns how far the state has come. */
+  AppliedState view();
+
+  /**
+   * Returns the format of batches that ordinary writes need in this state. The log has such a batch
+   * already, so holding back another one would protect no member. Any thread may call this.
+   */
+  default int formatInUse() {
+    return BatchCodec.OLDEST_FORMAT;
+  }
+
+  /**
+   * Returns an image of the state after the last entry. Another thread reads the image while this
+   * state applies more entries.
+   */
+  StateImage image();
+
+  /** Drops the history that exceeds its limits. Any thread may call this. */
+  void trimHistory();
+
+  /** Returns an empty state, to be loaded separately and then installed. */
+  StateLoader loader();
+
+  /** Replaces this state by the loaded one, as if all entries up to the view had been applied. */
+  void install(StateLoader loaded, AppliedState view);
+
+  /** Returns the state of a state machine, whose calls run one at a time. */
+  static ReplicatedState of(StateMachine machine) {
+    return of(machine, GrowthObserver.NONE);
+  }
+
+  /** Returns the state of a state machine, whose growth is observed. */
+  static ReplicatedState of(StateMachine machine, GrowthObserver growth) {
+    return new ReplicatedState() {
+      @Override
+      public synchronized List<Outcome> apply(LogEntry entry) {
+        growth.applying();
+        return machine.apply(entry);
+      }
+
+      @Override
+      public AppliedState view() {
+        return machine.view();
+      }
+
+      @Override
+      public int formatInUse() {
+        return machine.territory().requiresFences()
+            ? BatchCodec.FENCES_FORMAT
+            : BatchCodec.OLDEST_FORMAT;
+      }
+
+      @Override
+      public synchronized StateImage image() {
+        return machine.image();
+      }
+
+      @Override
+      public synchronized void trimHistory() {
+        machine.history().trim();
+        machine.keySpace().trim(machine.view().revision());
+      }
+
+      @Override
+      public synchronized StateLoader loader() {
+        StateLoader loader = machine.loader();
+        loader.onKey(growth::loading);
+        return loader;
+      }
+
+      @Override
+      public synchronized void install(StateLoader loaded, AppliedState view) {
+        machine.install(loaded, view);
+      }
+    };
+  }
+}

@@ -1,0 +1,105 @@
+package io.raftkv.application.port.log;
+
+import io.raftkv.application.api.admin.Cluster;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way in which a log is kept: on this node alone, or on several nodes that agree on it. Nothing
+ * behind this port depends on which it is. Safe for any thread.
+ */
+public interface Replication {
+  /**
+   * Recovers the state from what is on disk, then takes appends. Called once. Blocks.
+   *
+   * @throws IOException if the disk fails; acknowledged entries are not lost
+   */
+  LogStart start(ReplicatedState state) throws IOException;
+
+  /** Returns the log, which {@link #start} starts. */
+  ReplicatedLog log();
+
+  /** Returns the barrier that makes reads linearizable. */
+  ReadBarrier barrier();
+
+  /** Returns the term in which this node leads. */
+  LeaderTerm leaderTerm();
+
+  /**
+   * Returns a way to ask the leader about leases, whichever node that is.
+   *
+   * @param own answers while this node leads
+   */
+  LeaseRenewer leaseTimes(LeaseRenewer own);
+
+  /** Returns the members, as operators see them. */
+  Cluster cluster();
+
+  /** Returns the clock that stamps the log while this node leads. */
+  InstantSource clock();
+
+  /**
+   * Returns whether this node joined the group after its creation, as every node with a new disk
+   * does. Such a node may have voted with files that it no longer has.
+   */
+  boolean wasAdmitted();
+
+  /** Returns how this node takes part now. */
+  Participation participation();
+
+  /**
+   * The part that a node takes.
+   *
+   * @param joining whether the node still waits to become a member
+   * @param trouble why the node does not serve, in words for people; null if nothing prevents it
+   * @param needsRestart whether only a restart of the process lets the node serve again
+   * @param ended whether the node takes no part although no reason is known
+   * @param leaderCommitIndex the last commit index that the leader has reported; 0 without a recent
+   *     report
+   * @param mismatches the number of other nodes whose state after the same entry differs
+   * @param clockAheadMillis how far this node's clock is ahead of those of most members; negative
+   *     if it is behind
+   * @param cannotCallLeader whether the node follows a leader that does not answer its calls
+   */
+  record Participation(
+      boolean joining,
+      @Nullable String trouble,
+      boolean needsRestart,
+      boolean ended,
+      long leaderCommitIndex,
+      int mismatches,
+      long clockAheadMillis,
+      boolean cannotCallLeader) {}
+
+  /**
+   * Sets the addresses at which clients reach this node, {@code host:port} each.
+   *
+   * @param grpc the address of gRPC; empty if gRPC is not served
+   */
+  void servesClientsAt(String http, String grpc);
+
+  /**
+   * Sets the addresses at which clients reach the further APIs of this node, {@code host:port} each
+   * by the name of the API.
+   */
+  void servesClientsAt(Map<String, String> others);
+
+  /** Sets whether the disk of the log has stalled, so that no node makes this one the leader. */
+  void diskStalled(boolean now);
+
+  /**
+   * Transfers the leadership to another node if this one leads and there is another. Does not
+   * block.
+   *
+   * @param why the reason, for the log
+   */
+  void yieldLeadership(String why);
+
+  /**
+   * Transfers the leadership before a stop, if this node leads and there is another. Clients are
+   * served meanwhile, and need not wait for an election. Blocks for three seconds at most.
+   */
+  void handOver();
+}

@@ -1,0 +1,134 @@
+package io.raftkv.application.shard.backup;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.shard.txn.TxnPause;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.OwnedKeys;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.snapshot.MergedState;
+import io.raftkv.domain.snapshot.StateImage;
+import io.raftkv.domain.snapshot.StateMetadata;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt to take images of all groups that belong together. For one thread; blocks. */
+final class ConsistentCut implements AutoCloseable {
+  private final LocalReplicas groups;
+  private final List<OwnedKeys> images = new ArrayList<>();
+  private @Nullable Refusal doubt;
+
+  /** Says why this attempt gives no backup. */
+  static final class Missed extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Missed(String why) {
+      super(why);
+    }
+  }
+
+  ConsistentCut(LocalReplicas groups) {
+    this.groups = groups;
+  }
+
+  /** Returns why some group could not confirm that its state is current; null if all could. */
+  @Nullable Refusal doubt() {
+    return doubt;
+  }
+
+  /**
+   * Returns the state of the whole store, which can be read until this cut is closed. Unless there
+   * is a {@link #doubt}, it shows each transaction whole or not at all.
+   */
+  MergedState take() throws Missed {
+    List<Shard> shards = shardsWithKeys();
+    TxnPause lull = doubt == null ? new TxnPause(groups, shards) : null;
+    StateImage first;
+    boolean wasQuiet;
+    // The image of a shard may name a lease that ends before the first group's image is taken.
+    Map<Long, Lease> ended = new ConcurrentHashMap<>();
+    Runnable stopListening =
+        groups.first().stateMachine().leases().onEnd(lease -> ended.put(lease.id(), lease));
+    try {
+      first = pin(shards, lull == null ? ReadConsistency.STALE : ReadConsistency.LINEARIZABLE);
+    } finally {
+      stopListening.run();
+      wasQuiet = lull == null || lull.end();
+    }
+    if (!wasQuiet) {
+      throw new Missed("transactions over several shards did not pause");
+    }
+    if (!MergedState.isWhole(images)) {
+      throw new Missed("keys are on their way between two shards");
+    }
+    return new MergedState(StateMetadata.forBackup(first), images, ended);
+  }
+
+  /** Returns the shards that serve keys, and notes whether all of them have a quorum. */
+  private List<Shard> shardsWithKeys() {
+    doubt = groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal();
+    Map<Shard, CompletableFuture<ShardResponse.Ownership>> asked = new LinkedHashMap<>();
+    for (Shard shard : groups.map().live()) {
+      if (shard.attempt() > 0) { // else its group has no keys, and may not even exist
+        asked.put(shard, ShardLocator.ownGroup(shard, groups).holds(shard.range()));
+      }
+    }
+    List<Shard> shards = new ArrayList<>();
+    asked.forEach(
+        (shard, answer) -> {
+          ShardResponse.Ownership holds = answer.join();
+          if (shard.stage() != Shard.Stage.FILLING || holds.all()) {
+            shards.add(shard);
+            doubt = doubt == null ? holds.refusal() : doubt;
+          }
+        });
+    return shards;
+  }
+
+  /** Takes all images. That of the first group comes last, so that no lease is too new for it. */
+  private StateImage pin(List<Shard> shards, ReadConsistency consistency) throws Missed {
+    Map<Shard, CompletableFuture<@Nullable OwnedKeys>> asked = new LinkedHashMap<>();
+    shards.forEach(shard -> asked.put(shard, pin(shard, consistency)));
+    List<String> missing = new ArrayList<>();
+    asked.forEach(
+        (shard, answer) -> {
+          OwnedKeys image = answer.join();
+          if (image == null) {
+            missing.add(
+                "shard " + shard.id() + " on " + String.join(", ", shard.replicas().keySet()));
+          } else {
+            images.add(image);
+          }
+        });
+    if (!missing.isEmpty()) {
+      throw new Missed("no node can read " + String.join(" and ", missing));
+    }
+    StateImage first = PinnedImages.take(groups, groups.first(), consistency).join();
+    if (first == null) {
+      throw new Missed("this node has not caught up with a leader");
+    }
+    images.add(first);
+    return first;
+  }
+
+  private CompletableFuture<@Nullable OwnedKeys> pin(Shard shard, ReadConsistency consistency) {
+    return ShardLocator.ownGroup(shard, groups) instanceof LocalShard place
+        ? PinnedImages.take(groups, place.group(), consistency)
+            .<@Nullable OwnedKeys>thenApply(image -> image)
+        : RemoteImageReader.pin(groups, shard, consistency);
+  }
+
+  @Override
+  public void close() {
+    images.forEach(OwnedKeys::close);
+  }
+}

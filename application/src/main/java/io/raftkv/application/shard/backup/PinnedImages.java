@@ -1,0 +1,124 @@
+package io.raftkv.application.shard.backup;
+
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.rpc.ImageRequest;
+import io.raftkv.application.shard.rpc.ImageResponse;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.snapshot.StateImage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The images that this node keeps for the backups of other nodes. An image that is not renewed is
+ * closed, since its reader may have failed. Thread-safe; does not block.
+ */
+public final class PinnedImages {
+  /** The time for which a node keeps an image after its last renewal. */
+  public static final Duration KEPT = Duration.ofSeconds(30);
+
+  private static final int PAGE_KEYS = 5_000;
+  private static final long PAGE_BYTES = 1L << 20;
+  private static final ShardResponse GONE = new ImageResponse.Gone();
+
+  private final LocalReplicas groups;
+  private final Duration kept;
+  private final Map<UUID, Pinned> images = new HashMap<>(); // guarded by this
+
+  private record Pinned(StateImage image, Future<?> expiry) {}
+
+  /** Creates a place for images that are kept for this time. */
+  public PinnedImages(LocalReplicas groups, Duration kept) {
+    this.groups = groups;
+    this.kept = kept;
+  }
+
+  /** Takes an image of the keys that the group serves; null if the group cannot be read now. */
+  static CompletableFuture<@Nullable StateImage> take(
+      LocalReplicas groups, Group group, ReadConsistency consistency) {
+    // A backup without a quorum is marked as such, and saves whatever the node still has.
+    CompletableFuture<ReadBarrier.Reached> readable =
+        consistency == ReadConsistency.STALE
+            ? CompletableFuture.completedFuture(
+                new ReadBarrier.Reached(group.readGate().obstacle()))
+            : group.readGate().whenReadable(consistency);
+    // The barrier may end on the apply thread, which must not wait for an image.
+    return readable.<@Nullable StateImage>thenApplyAsync(
+        reached -> reached.refusal() == null ? group.image().forHeldKeys() : null,
+        groups.waiting());
+  }
+
+  /** Answers a question about the group. */
+  public CompletableFuture<ShardResponse> answer(Group group, ImageRequest question) {
+    return switch (question) {
+      case ImageRequest.Pin(UUID id, ReadConsistency consistency) ->
+          take(groups, group, consistency)
+              .thenApply(image -> image == null ? GONE : pin(id, image));
+      case ImageRequest.Read(UUID id, KeyRange range) ->
+          CompletableFuture.supplyAsync(() -> read(id, range), groups.waiting());
+      case ImageRequest.Renew(UUID id) -> CompletableFuture.completedFuture(renew(id));
+      case ImageRequest.Release(UUID id) -> {
+        release(id);
+        yield CompletableFuture.completedFuture(GONE);
+      }
+    };
+  }
+
+  private synchronized ShardResponse pin(UUID id, StateImage image) {
+    release(id);
+    Future<?> expiry =
+        groups.waiting().schedule(() -> release(id), kept.toMillis(), TimeUnit.MILLISECONDS);
+    images.put(id, new Pinned(image, expiry));
+    return new ImageResponse.Pinned(image.held(), image.revision(), image.longestKeyBytes());
+  }
+
+  private synchronized ShardResponse renew(UUID id) {
+    Pinned pinned = images.remove(id);
+    if (pinned == null) {
+      return GONE;
+    }
+    pinned.expiry().cancel(false);
+    return pin(id, pinned.image());
+  }
+
+  private synchronized void release(UUID id) {
+    Pinned pinned = images.remove(id);
+    if (pinned != null) {
+      pinned.expiry().cancel(false);
+      pinned.image().close();
+    }
+  }
+
+  private synchronized ShardResponse read(UUID id, KeyRange range) {
+    Pinned pinned = images.get(id);
+    if (pinned == null) {
+      return GONE;
+    }
+    List<KeyEntry> entries = new ArrayList<>();
+    long[] bytes = new long[1];
+    BooleanSupplier isFull = () -> entries.size() == PAGE_KEYS || bytes[0] >= PAGE_BYTES;
+    pinned
+        .image()
+        .scan(
+            range,
+            entry -> {
+              entries.add(entry);
+              bytes[0] += entry.key().size() + entry.versioned().value().size();
+              return !isFull.getAsBoolean();
+            });
+    return pinned.image().isVoid() ? GONE : new ImageResponse.Page(entries, isFull.getAsBoolean());
+  }
+}

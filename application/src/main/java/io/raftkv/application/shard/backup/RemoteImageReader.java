@@ -1,0 +1,125 @@
+package io.raftkv.application.shard.backup;
+
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.rpc.ImageRequest;
+import io.raftkv.application.shard.rpc.ImageResponse;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.OwnedKeys;
+import io.raftkv.domain.shard.Shard;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The image of a shard that another node keeps. It is read page by page, so that this node needs no
+ * memory for the keys. Blocks while a page is on its way.
+ */
+final class RemoteImageReader implements OwnedKeys {
+  private static final Duration ANSWER = Duration.ofSeconds(10);
+
+  private final Holder holder;
+  private final ImageResponse.Pinned pinned;
+  private final Future<?> renewals;
+  private boolean isVoid;
+
+  /** The node that keeps an image. */
+  private record Holder(LocalReplicas groups, Shard shard, String address, UUID image) {
+    CompletableFuture<ShardResponse> ask(ImageRequest question) {
+      return groups.distant().askNode(address, shard, question, ANSWER);
+    }
+
+    void tell(ImageRequest question) {
+      var _ = ask(question);
+    }
+  }
+
+  private RemoteImageReader(Holder holder, ImageResponse.Pinned pinned) {
+    this.holder = holder;
+    this.pinned = pinned;
+    long period = PinnedImages.KEPT.toMillis() / 4;
+    this.renewals =
+        holder
+            .groups()
+            .waiting()
+            .scheduleWithFixedDelay(
+                () -> holder.tell(new ImageRequest.Renew(holder.image())),
+                period,
+                period,
+                TimeUnit.MILLISECONDS);
+  }
+
+  /** Has the first node that can do so take an image; null if none can. */
+  static CompletableFuture<@Nullable OwnedKeys> pin(
+      LocalReplicas groups, Shard shard, ReadConsistency consistency) {
+    CompletableFuture<@Nullable OwnedKeys> image = CompletableFuture.completedFuture(null);
+    for (String address : groups.distant().addresses(shard)) {
+      Holder holder = new Holder(groups, shard, address, UUID.randomUUID());
+      CompletableFuture<@Nullable OwnedKeys> before = image;
+      image =
+          before.<@Nullable OwnedKeys>thenCompose(
+              found -> found == null ? pin(holder, consistency) : before);
+    }
+    return image;
+  }
+
+  private static CompletableFuture<@Nullable OwnedKeys> pin(
+      Holder holder, ReadConsistency consistency) {
+    return holder
+        .ask(new ImageRequest.Pin(holder.image(), consistency))
+        .<@Nullable OwnedKeys>thenApply(
+            reply ->
+                reply instanceof ImageResponse.Pinned pinned
+                    ? new RemoteImageReader(holder, pinned)
+                    : null);
+  }
+
+  @Override
+  public KeyRanges held() {
+    return pinned.held();
+  }
+
+  @Override
+  public long revision() {
+    return pinned.revision();
+  }
+
+  @Override
+  public int longestKeyBytes() {
+    return pinned.longestKeyBytes();
+  }
+
+  @Override
+  public boolean isVoid() {
+    return isVoid;
+  }
+
+  @Override
+  public void scan(KeyRange range, Predicate<KeyEntry> visitor) {
+    KeyRange left = range;
+    while (!isVoid) {
+      if (!(holder.ask(new ImageRequest.Read(holder.image(), left)).join()
+          instanceof ImageResponse.Page page)) {
+        isVoid = true;
+        return;
+      }
+      if (!page.entries().stream().allMatch(visitor) || !page.hasMore()) {
+        return;
+      }
+      left = left.from(page.entries().getLast().key(), false);
+    }
+  }
+
+  @Override
+  public void close() {
+    renewals.cancel(false);
+    holder.tell(new ImageRequest.Release(holder.image()));
+  }
+}

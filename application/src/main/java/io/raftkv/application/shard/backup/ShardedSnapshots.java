@@ -1,0 +1,130 @@
+package io.raftkv.application.shard.backup;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.BackupReply;
+import io.raftkv.application.api.admin.Snapshot;
+import io.raftkv.application.api.admin.SnapshotReply;
+import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.port.backup.StateExport;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.domain.ownership.ShardOwnership;
+import io.raftkv.domain.snapshot.MergedState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+
+/** Snapshots and backups over all groups. A backup is one snapshot of all keys and the table. */
+public final class ShardedSnapshots implements Snapshots {
+  /** The time in which further attempts begin, after the first one has failed. */
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  private static final long PAUSE_MILLIS = 200;
+
+  private final LocalReplicas groups;
+  private final StateExport export;
+
+  /** Creates the use case for the groups of this node. */
+  public ShardedSnapshots(LocalReplicas groups, StateExport export) {
+    this.groups = groups;
+    this.export = export;
+  }
+
+  private List<Group> shards() {
+    return groups.map().live().stream()
+        .map(shard -> groups.of(shard.id()))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  @Override
+  public CompletableFuture<SnapshotReply> take() {
+    CompletableFuture<SnapshotReply> taken = groups.first().snapshots().take();
+    for (Group group : shards()) {
+      taken =
+          taken.thenCombine(
+              group.snapshots().take(),
+              (before, next) ->
+                  before instanceof SnapshotReply.Taken && !(next instanceof SnapshotReply.Taken)
+                      ? next
+                      : before);
+    }
+    return taken;
+  }
+
+  @Override
+  public CompletableFuture<BackupReply> backup(Executor files) {
+    long attempt = groups.first().stateMachine().territory().attempt();
+    if (!hasAllKeysSince(attempt)) {
+      return CompletableFuture.supplyAsync(this::write, files);
+    }
+    return groups
+        .first()
+        .snapshots()
+        .backup(files)
+        .thenCompose(
+            reply -> {
+              if (reply instanceof BackupReply.Opened opened && !hasAllKeysSince(attempt)) {
+                discard(opened);
+                // This may be the thread of the snapshots, and the executor may run tasks in place.
+                return CompletableFuture.supplyAsync(this::write);
+              }
+              return CompletableFuture.completedFuture(reply);
+            });
+  }
+
+  /** Returns whether the first group has all keys, and none has moved after that attempt. */
+  private boolean hasAllKeysSince(long attempt) {
+    ShardOwnership territory = groups.first().stateMachine().territory();
+    return territory.map().live().isEmpty() && territory.attempt() == attempt;
+  }
+
+  private static void discard(BackupReply.Opened opened) {
+    try {
+      opened.contents().close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private BackupReply write() {
+    long endNanos = 0;
+    for (boolean isFirst = true; ; isFirst = false) {
+      try (ConsistentCut cut = new ConsistentCut(groups)) {
+        return write(cut);
+      } catch (ConsistentCut.Missed e) {
+        endNanos = isFirst ? System.nanoTime() + PATIENCE.toNanos() : endNanos;
+        if (System.nanoTime() - endNanos > 0) {
+          return new BackupReply.Failed(e.getMessage() + "; see kvcli shard list, and try again");
+        }
+      } catch (RejectedExecutionException stopping) {
+        return new BackupReply.Refused(Refusal.SHUTTING_DOWN);
+      }
+      // The pause is random, because two backups at once end each other's lull.
+      long pause = ThreadLocalRandom.current().nextLong(PAUSE_MILLIS);
+      var _ =
+          new CompletableFuture<>().completeOnTimeout(true, pause, TimeUnit.MILLISECONDS).join();
+    }
+  }
+
+  private BackupReply write(ConsistentCut cut) throws ConsistentCut.Missed {
+    MergedState state = cut.take();
+    try {
+      Snapshot written = export.write(state);
+      return new BackupReply.Opened(written, written.contents().open(), cut.doubt());
+    } catch (IOException e) {
+      if (state.isVoid()) {
+        throw new ConsistentCut.Missed(
+            "a shard was lost to the backup: its node failed, or fast writes used up the memory");
+      }
+      return new BackupReply.Failed("the backup could not be written: " + e.getMessage());
+    }
+  }
+}

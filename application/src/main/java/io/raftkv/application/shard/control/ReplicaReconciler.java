@@ -1,0 +1,144 @@
+package io.raftkv.application.shard.control;
+
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.placement.BalancerAction;
+import io.raftkv.application.shard.placement.Cooldowns;
+import io.raftkv.application.shard.placement.MemberChange;
+import io.raftkv.application.shard.placement.ReplicaAllocator;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.domain.shard.Shard;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives the groups of shards the members that the table of shards names, and spreads their leaders
+ * over the nodes. The leader of each group does that for its own. For one thread.
+ */
+public final class ReplicaReconciler {
+  private final LocalReplicas groups;
+  private final Duration transfersApart;
+  private final LongSupplier nanoTime;
+  private final BiConsumer<BalancerAction.Kind, String> observer;
+  private final Map<Long, CompletableFuture<?>> changes = new HashMap<>();
+  private final Cooldowns<Long> transferred = new Cooldowns<>(Duration.ofMinutes(1));
+  private long spreadNanos;
+
+  /**
+   * Creates an object that looks after the groups of this node.
+   *
+   * @param transfersApart the time between two leaderships that this node gives away; 0 for none
+   * @param nanoTime a monotonic clock in nanoseconds
+   * @param observer takes each transfer with a line for the operator, on any thread
+   */
+  public ReplicaReconciler(
+      LocalReplicas groups,
+      Duration transfersApart,
+      LongSupplier nanoTime,
+      BiConsumer<BalancerAction.Kind, String> observer) {
+    this.groups = groups;
+    this.transfersApart = transfersApart;
+    this.nanoTime = nanoTime;
+    this.observer = observer;
+    this.spreadNanos = nanoTime.getAsLong();
+  }
+
+  /** Begins the changes that are due. Does not block. */
+  public void look() {
+    changes.values().removeIf(CompletableFuture::isDone);
+    if (groups.map().all().isEmpty() || groups.first().replication().log().obstacle() != null) {
+      return;
+    }
+    List<Member> nodes = nodes();
+    for (Shard shard : groups.map().all()) {
+      Cluster cluster = led(shard.id());
+      if (cluster != null
+          && !changes.containsKey(shard.id())
+          && MemberChange.next(shard.replicas().keySet(), cluster.lastReported(), nodes) != null) {
+        // A stale table would undo the move that made this node a member.
+        changes.put(
+            shard.id(),
+            groups
+                .first()
+                .readGate()
+                .whenReadable(ReadConsistency.LINEARIZABLE)
+                .thenComposeAsync(
+                    reached ->
+                        reached.refusal() == null
+                            ? change(shard.id(), cluster)
+                            : CompletableFuture.allOf(),
+                    groups.waiting()));
+      }
+    }
+    long now = nanoTime.getAsLong();
+    if (transfersApart.isPositive()
+        && Duration.ofNanos(now - spreadNanos).compareTo(transfersApart) >= 0) {
+      spreadNanos = now;
+      spread(now);
+    }
+  }
+
+  private List<Member> nodes() {
+    return groups.first().replication().cluster().lastReported();
+  }
+
+  private @Nullable Cluster led(long id) {
+    Group group = groups.of(id);
+    return group != null && group.replication().cluster().leadership().isLeader()
+        ? group.replication().cluster()
+        : null;
+  }
+
+  private CompletableFuture<Void> change(long id, Cluster cluster) {
+    Shard shard = groups.map().find(id);
+    MemberChange step =
+        shard == null
+            ? null
+            : MemberChange.next(shard.replicas().keySet(), cluster.lastReported(), nodes());
+    if (step != null) {
+      Member node = step.node();
+      return CompletableFuture.allOf(
+          step.joins()
+              ? cluster.join(new Cluster.JoinRequest(node.id(), node.address()))
+              : cluster.remove(node.id()));
+    }
+    return CompletableFuture.allOf();
+  }
+
+  private void spread(long now) {
+    ReplicaAllocator.ReplicaMove shift =
+        ReplicaAllocator.ofLeaders(
+                groups.distant().survey().layout(),
+                shard -> !changes.containsKey(shard.id()) && transferred.isOver(shard.id(), now))
+            .stream()
+            .filter(one -> one.from().equals(groups.distant().nodeId()))
+            .findFirst()
+            .orElse(null);
+    Cluster cluster = shift == null ? null : led(shift.shard().id());
+    if (shift != null && cluster != null) {
+      long id = shift.shard().id();
+      transferred.begin(id, now); // a transfer that fails must not keep the other shards waiting
+      changes.put(
+          id,
+          cluster
+              .transfer(shift.to().id())
+              .thenAccept(
+                  reply -> {
+                    if (reply instanceof ChangeReply.Done(String leader)) {
+                      observer.accept(
+                          BalancerAction.Kind.LEADER,
+                          "shard " + id + " is led by " + leader + " now, which led fewer groups");
+                    }
+                  }));
+    }
+  }
+}

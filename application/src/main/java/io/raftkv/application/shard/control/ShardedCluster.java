@@ -1,0 +1,96 @@
+package io.raftkv.application.shard.control;
+
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.domain.shard.Shard;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster of the first group, which refuses to remove a node that a shard needs for its quorum.
+ */
+public final class ShardedCluster implements Cluster {
+  private final Cluster first;
+  private final Supplier<? extends LocalReplicas> groups;
+
+  /** Creates the cluster. The groups are asked for only when a node is to be removed. */
+  public ShardedCluster(Cluster first, Supplier<? extends LocalReplicas> groups) {
+    this.first = first;
+    this.groups = groups;
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> remove(String nodeId) {
+    if (groups.get().map().all().isEmpty()) {
+      return first.remove(nodeId);
+    }
+    return groups
+        .get()
+        .distant()
+        .survey()
+        .withFreshLayout(
+            layout -> {
+              List<Shard> needing = layout.needing(nodeId);
+              return needing.isEmpty() || layout.node(nodeId) == null
+                  ? first.remove(nodeId)
+                  : CompletableFuture.completedFuture(refusal(nodeId, needing));
+            },
+            ChangeReply.Unavailable::new);
+  }
+
+  private static ChangeReply refusal(String nodeId, List<Shard> needing) {
+    return new ChangeReply.Refused(
+        "holds_shards",
+        "shard "
+            + needing.getFirst().id()
+            + (needing.size() > 1 ? " and " + (needing.size() - 1) + " more" : "")
+            + " would have no quorum without "
+            + nodeId
+            + "; start the nodes that are down, or move its replicas away first: kvcli shard balance --drain "
+            + nodeId);
+  }
+
+  @Override
+  public @Nullable UUID id() {
+    return first.id();
+  }
+
+  @Override
+  public Leadership leadership() {
+    return first.leadership();
+  }
+
+  @Override
+  public List<Election> elections() {
+    return first.elections();
+  }
+
+  @Override
+  public CompletableFuture<List<Member>> members() {
+    return first.members();
+  }
+
+  @Override
+  public List<Member> lastReported() {
+    return first.lastReported();
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> join(JoinRequest newcomer) {
+    return first.join(newcomer);
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> stepDown() {
+    return first.stepDown();
+  }
+
+  @Override
+  public CompletableFuture<ChangeReply> transfer(String nodeId) {
+    return first.transfer(nodeId);
+  }
+}

@@ -1,0 +1,213 @@
+package io.raftkv.application.shard.control;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.Cluster.ChangeReply;
+import io.raftkv.application.api.admin.Shards.Reply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.problem.ClusterProblems;
+import io.raftkv.application.shard.placement.AdminPlanner;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.transfer.RangeTransferWorker;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardCommand;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Cancels a split or a merge. Only the source and the first group take part, so the target may be
+ * without a quorum. Does not block.
+ *
+ * <ol>
+ *   <li>The move gets a number that no node uses.
+ *   <li>The source learns the number, and so refuses to release the keys in any earlier attempt.
+ *   <li>If the source still serves the keys, the table drops the move, unless another attempt has
+ *       begun meanwhile.
+ * </ol>
+ *
+ * <p>Once the source has released the keys, the target may have taken writes for them. The move
+ * then has to end.
+ *
+ * <p>Only the source knows whether it has released the keys. While it has no quorum, this node
+ * keeps the request in memory and tries again. {@link RangeTransferWorker} leaves it the time for
+ * that.
+ */
+final class TransferCancellation {
+  /** The time after which the operator is told that the cancellation is pending. */
+  private static final long ANSWER_MILLIS = 3_000;
+
+  private static final long PAUSE_MILLIS = 50;
+
+  /** The number of refusals by the table after which another attempt is no likely cause. */
+  private static final int CONFLICTS_MAX = 50;
+
+  private static final Set<Refusal> PASSING =
+      Set.of(Refusal.NO_LEADER, Refusal.TIMED_OUT, Refusal.RECOVERING, Refusal.MOVED);
+
+  private final LocalReplicas groups;
+  private final ShardAdminService table;
+  private final Consumer<String> log;
+  private final Map<MoveId, CompletableFuture<Reply>> running = new ConcurrentHashMap<>();
+
+  /** Tells a move from earlier and later ones of the same shard. */
+  private record MoveId(long shard, Shard.Stage stage, long sinceMillis) {
+    MoveId(Shard shard) {
+      this(shard.id(), shard.stage(), shard.sinceMillis());
+    }
+  }
+
+  TransferCancellation(LocalReplicas groups, ShardAdminService table, Consumer<String> log) {
+    this.groups = groups;
+    this.table = table;
+    this.log = log;
+  }
+
+  /** Cancels the move of the shard's keys, now or as soon as that is possible. */
+  CompletableFuture<Reply> run(Shard shard) {
+    CompletableFuture<Reply> answer = new CompletableFuture<>();
+    CompletableFuture<Reply> earlier = running.putIfAbsent(new MoveId(shard), answer);
+    if (earlier != null) {
+      return earlier.copy();
+    }
+    attempt(shard, answer, 0);
+    return answer
+        .completeOnTimeout(new Reply.Pending(shard.id()), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+        .copy();
+  }
+
+  private void attempt(Shard shard, CompletableFuture<Reply> answer, int conflicts) {
+    var _ =
+        again(shard)
+            .thenAccept(
+                reply -> {
+                  if (ShardAdminService.CHANGED.equals(reply) && conflicts < CONFLICTS_MAX) {
+                    later(() -> attempt(shard, answer, conflicts + 1));
+                  } else if (lacksQuorum(reply)) {
+                    answer.complete(new Reply.Pending(shard.id()));
+                    later(() -> attempt(shard, answer, conflicts));
+                  } else {
+                    end(shard, answer, reply);
+                  }
+                })
+            .exceptionally(
+                fault -> {
+                  end(shard, answer, new Reply.Failed(new ChangeReply.Unknown(fault.toString())));
+                  return null;
+                });
+  }
+
+  private void later(Runnable task) {
+    var _ = groups.waiting().schedule(task, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private static boolean lacksQuorum(Reply reply) {
+    return reply instanceof Reply.Failed(ChangeReply.Unknown _)
+        || (reply instanceof Reply.Failed(ChangeReply.Unavailable(Refusal why))
+            && PASSING.contains(why));
+  }
+
+  /** Gives the reply to the operator, or to the log if the operator has had an answer. */
+  private void end(Shard shard, CompletableFuture<Reply> answer, Reply reply) {
+    running.remove(new MoveId(shard));
+    if (!answer.complete(reply)) {
+      log.accept(
+          "the move of shard "
+              + shard.id()
+              + (reply instanceof Reply.Failed(ChangeReply why)
+                  ? " is not cancelled: " + ClusterProblems.of(why).message()
+                  : " is cancelled"));
+    }
+  }
+
+  private CompletableFuture<Reply> again(Shard asked) {
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached ->
+                reached.refusal() == null
+                    ? begin(asked)
+                    : CompletableFuture.completedFuture(
+                        ShardAdminService.unavailable(reached.refusal())));
+  }
+
+  private CompletableFuture<Reply> begin(Shard asked) {
+    Shard shard = groups.map().find(asked.id());
+    if (shard == null || !new MoveId(shard).equals(new MoveId(asked))) {
+      boolean hasMoved = shard != null && shard.stage().compareTo(asked.stage()) > 0;
+      return CompletableFuture.completedFuture(
+          hasMoved ? tooLate(asked) : new Reply.Begun(asked.id()));
+    }
+    if (shard.attempt() == 0) {
+      return drop(shard, new ShardCommand.Remove(shard.id()));
+    }
+    // The first question spares a move that has released its keys another attempt.
+    return ifServed(shard, () -> fence(shard));
+  }
+
+  private CompletableFuture<Reply> fence(Shard shard) {
+    return LocalShard.first(groups)
+        .submit(new Command.ShardOp(new ShardCommand.Renumber(shard.id(), shard.attempt())))
+        .thenCompose(
+            reply ->
+                reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)
+                    ? fence(shard, done.number())
+                    : CompletableFuture.completedFuture(ShardAdminService.failure(reply)));
+  }
+
+  /**
+   * Tells the source the number by a step without keys. It refuses one if it knows a higher one.
+   */
+  private CompletableFuture<Reply> fence(Shard shard, long number) {
+    return ShardLocator.byId(shard.source(), groups)
+        .submit(new Command.ShardOp(new ShardCommand.Ingest(number, List.of(), List.of(), 0)))
+        .thenCompose(
+            reply ->
+                reply instanceof WriteReply.Applied
+                    ? ifServed(
+                        shard, () -> drop(shard, new ShardCommand.Cancel(shard.id(), number)))
+                    : CompletableFuture.completedFuture(ShardAdminService.failure(reply)));
+  }
+
+  private CompletableFuture<Reply> ifServed(Shard shard, Supplier<CompletableFuture<Reply>> then) {
+    return ShardLocator.byId(shard.source(), groups)
+        .holds(shard.range())
+        .thenCompose(
+            source -> {
+              if (source.refusal() != null) {
+                return CompletableFuture.completedFuture(
+                    ShardAdminService.unavailable(source.refusal()));
+              }
+              return source.all() ? then.get() : CompletableFuture.completedFuture(tooLate(shard));
+            });
+  }
+
+  private CompletableFuture<Reply> drop(Shard shard, ShardCommand last) {
+    List<ShardCommand> steps = new ArrayList<>();
+    groups.map().dependents(shard).forEach(split -> steps.add(new ShardCommand.Remove(split.id())));
+    steps.add(last);
+    return table.run(new AdminPlanner.AdminPlan(steps, new Reply.Begun(shard.id())));
+  }
+
+  private static Reply tooLate(Shard shard) {
+    return new Reply.Failed(
+        new ChangeReply.Refused(
+            "keys_handed_over",
+            "shard "
+                + shard.target()
+                + " has all keys, and may have taken writes; the move ends as soon as that shard has"
+                + " a quorum. To undo it, merge or split afterwards"));
+  }
+}

@@ -1,0 +1,28 @@
+package io.raftkv.application.shard.placement;
+
+import io.raftkv.domain.shard.ShardCommand;
+
+/** A change that the cluster wants to make by itself. */
+public sealed interface BalancerAction {
+  /** A kind of change that the cluster makes by itself. */
+  enum Kind {
+    /** A large or busy group is split. */
+    SPLIT,
+    /** A large or busy group could not be split. */
+    SPLIT_FAILED,
+    /** Two small neighbours merge. */
+    MERGE,
+    /** A replica is replaced, added or dropped. */
+    REPAIR,
+    /** A replica moves to even out nodes or zones. */
+    BALANCE,
+    /** A leadership passes to a node that leads fewer groups. */
+    LEADER
+  }
+
+  /** A step for the table, with a line for the log. */
+  record Change(Kind kind, ShardCommand.MapCommand step, String text) implements BalancerAction {}
+
+  /** A split whose border a replica has yet to find. */
+  record SplitInHalf(long id, boolean byWrites, String reason) implements BalancerAction {}
+}

@@ -1,0 +1,347 @@
+package io.raftkv.application.shard.placement;
+
+import io.raftkv.application.shard.placement.ClusterView.Node;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardCommand;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses the nodes for shards. The replicas of a shard go to different zones first. Then the nodes
+ * get about equal numbers of shards and equal memory.
+ *
+ * <p>An object counts its own choices, so that several in a row do not all go to one node. It has
+ * no clock and changes nothing else. For one thread.
+ */
+public final class ReplicaAllocator {
+  /** The part of a node's quota that replicas and merges may fill. */
+  private static final double FULL = 0.9;
+
+  /**
+   * Memory counts in average shards, but at least in this unit: small differences are no reason to
+   * move.
+   */
+  private static final long UNIT_BYTES_MIN = 4 << 20;
+
+  /** The least gain of a move. It keeps replicas from going back and forth as sizes change. */
+  private static final double GAIN_MIN = 0.5;
+
+  private final ClusterView layout;
+  private final List<Node> nodes;
+  private final int replicas;
+  private final double unitBytes;
+  private final Map<String, Integer> counts = new HashMap<>();
+  private final Map<String, Long> bytes = new HashMap<>();
+  private final Map<String, Integer> ended = new HashMap<>();
+  private final Set<Long> moved = new HashSet<>();
+
+  /** A replica that is to leave one node for another. */
+  public record ReplicaMove(Shard shard, String from, Node to) {
+    ShardCommand.SetReplicas step() {
+      Map<String, String> next = new TreeMap<>(shard.replicas());
+      next.remove(from);
+      next.put(to.id(), to.address());
+      return new ShardCommand.SetReplicas(shard.id(), next);
+    }
+  }
+
+  /**
+   * Starts from the nodes that the table names.
+   *
+   * @param replicas the number of nodes that are to have a shard, if there are so many
+   */
+  public ReplicaAllocator(ClusterView layout, int replicas) {
+    this.layout = layout;
+    this.nodes = layout.nodes();
+    this.replicas = replicas;
+    List<Shard> live = layout.map().live();
+    live.forEach(shard -> shard.replicas().keySet().forEach(node -> count(node, 1, size(shard))));
+    layout.map().all().stream()
+        .filter(shard -> !shard.isLive())
+        .flatMap(shard -> shard.replicas().keySet().stream())
+        .forEach(node -> ended.merge(node, 1, Integer::sum));
+    unitBytes =
+        Math.max((double) UNIT_BYTES_MIN, live.stream().mapToLong(this::size).average().orElse(0));
+  }
+
+  private long size(Shard shard) {
+    return layout.group(shard.id()).bytes();
+  }
+
+  private void count(String node, int sign, long size) {
+    counts.merge(node, sign, Integer::sum);
+    bytes.merge(node, sign * size, Long::sum);
+  }
+
+  /** Returns the number of shards with keys that the node is to have. */
+  public int shardsOf(String node) {
+    return counts.getOrDefault(node, 0);
+  }
+
+  /** Returns the memory of the node's shards and of the first group. */
+  public long bytesOf(String node) {
+    return layout.group(0).bytes() + bytes.getOrDefault(node, 0L);
+  }
+
+  /** Returns whether the node can open one more replica of this size. */
+  boolean takes(Node node, long size) {
+    return shardsOf(node.id()) + ended.getOrDefault(node.id(), 0) < node.replicasMax()
+        && fits(node, size);
+  }
+
+  /** Returns whether the node has room for so many more bytes. */
+  private boolean fits(Node node, long more) {
+    return more == 0 || (double) (bytesOf(node.id()) + more) <= FULL * node.quotaBytes();
+  }
+
+  /**
+   * Returns a node that has no room for the merge; null if all have. A node of both groups needs
+   * room too, as it has the keys twice for a while.
+   */
+  @Nullable Node tooFullToMerge(Shard shard, long into) {
+    long coming =
+        size(shard)
+            + layout.map().live().stream()
+                .filter(other -> other.stage() == Shard.Stage.RETURNING && other.partner() == into)
+                .mapToLong(this::size)
+                .sum();
+    Shard target = layout.map().find(into);
+    return nodes.stream()
+        .filter(node -> target == null || target.replicas().containsKey(node.id()))
+        .filter(node -> !fits(node, coming))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /**
+   * Returns how much a shard of this size adds to the sum of the squares of all counts and sizes.
+   */
+  private double cost(String node, long size) {
+    return shardsOf(node) + (size / unitBytes) * (bytesOf(node) / unitBytes);
+  }
+
+  /** Returns how many of the other nodes are in the node's zone. */
+  private int crowd(String id, Collection<String> others) {
+    Node node = layout.node(id);
+    return node != null
+        ? Collections.frequency(
+            zonesOf(others.stream().filter(other -> !other.equals(id)).toList()), node.zone())
+        : 0;
+  }
+
+  private Comparator<String> bestFirst(Collection<String> others, long size) {
+    return Comparator.comparingInt((String id) -> crowd(id, others))
+        .thenComparingDouble(id -> cost(id, size));
+  }
+
+  private @Nullable Node best(Collection<String> others, long size, Predicate<Node> may) {
+    Node best = null;
+    int leastRank = Integer.MAX_VALUE;
+    double leastCost = 0;
+    List<String> zones = zonesOf(others);
+    for (Node node : nodes) {
+      int rank = Collections.frequency(zones, node.zone()) + (node.isWell() ? 0 : nodes.size());
+      if ((rank < leastRank || (rank == leastRank && cost(node.id(), size) < leastCost))
+          && node.answers()
+          && !others.contains(node.id())
+          && takes(node, size)
+          && may.test(node)) {
+        best = node;
+        leastRank = rank;
+        leastCost = cost(node.id(), size);
+      }
+    }
+    return best;
+  }
+
+  private List<String> zonesOf(Collection<String> ids) {
+    List<String> zones = new ArrayList<>();
+    for (String id : ids) {
+      Node node = layout.node(id);
+      if (node != null && !node.zone().isEmpty()) {
+        zones.add(node.zone());
+      }
+    }
+    return zones;
+  }
+
+  /**
+   * Returns the nodes for a new shard, as addresses by name; none if less than a quorum answers and
+   * has room.
+   */
+  Map<String, String> ofNew(long size) {
+    Map<String, String> chosen = new TreeMap<>();
+    while (chosen.size() < replicas) {
+      Node node = best(chosen.keySet(), size, _ -> true);
+      if (node == null) {
+        break;
+      }
+      chosen.put(node.id(), node.address());
+      count(node.id(), 1, size);
+    }
+    return 2 * chosen.size() > Math.min(replicas, nodes.size()) ? chosen : Map.of();
+  }
+
+  /**
+   * Returns the shard's nodes after one step of repair. They are the same as now if all is well, or
+   * if nothing can be done.
+   *
+   * @param isLost whether a node has been silent for so long that others must take its place
+   */
+  Map<String, String> repaired(Shard shard, Predicate<String> isLost) {
+    Map<String, String> next = new TreeMap<>();
+    for (String id : shard.replicas().keySet()) {
+      Node node = layout.node(id);
+      if (node != null) {
+        next.put(id, node.address());
+      }
+    }
+    List<String> sound = next.keySet().stream().filter(isLost.negate()).toList();
+    if (next.size() <= replicas && sound.size() < replicas) {
+      // After a move to a node that died, the old replica is still there.
+      Node member = best(sound, 0, node -> layout.holders(shard).contains(node.id()));
+      Node node = member != null ? member : best(sound, size(shard), _ -> true);
+      if (node != null) {
+        next.put(node.id(), node.address());
+        count(node.id(), 1, size(shard));
+      }
+    }
+    if (next.size() > replicas) {
+      String worst =
+          Collections.max(
+              next.keySet(),
+              Comparator.comparing((String id) -> isLost.test(id))
+                  .thenComparing(id -> !layout.answers(id))
+                  .thenComparing(bestFirst(sound, size(shard))));
+      next.remove(worst);
+      count(worst, -1, size(shard));
+    }
+    return next;
+  }
+
+  /** Returns the best move of this replica; null if no other node can take it. */
+  @Nullable ReplicaMove away(Shard shard, String from) {
+    Node to = best(others(shard, from), size(shard), node -> !node.id().equals(from));
+    return to == null ? null : counted(new ReplicaMove(shard, from, to));
+  }
+
+  private static List<String> others(Shard shard, String node) {
+    return shard.replicas().keySet().stream().filter(id -> !id.equals(node)).toList();
+  }
+
+  private ReplicaMove counted(ReplicaMove shift) {
+    count(shift.from(), -1, size(shift.shard()));
+    count(shift.to().id(), 1, size(shift.shard()));
+    moved.add(shift.shard().id());
+    return shift;
+  }
+
+  /** Returns the next moves that even out zones and nodes, the best one first. */
+  List<ReplicaMove> balance(int atMost, Predicate<Shard> mayMove, Predicate<String> mayTake) {
+    List<ReplicaMove> shifts = new ArrayList<>();
+    while (shifts.size() < atMost) {
+      ReplicaMove shift = bestShift(mayMove, mayTake);
+      if (shift == null) {
+        break;
+      }
+      shifts.add(shift);
+    }
+    return shifts;
+  }
+
+  /**
+   * Returns the move that evens out zones and nodes the most; null if none is worth it. Each move
+   * lowers the same sum, so the moves come to an end.
+   */
+  private @Nullable ReplicaMove bestShift(Predicate<Shard> mayMove, Predicate<String> mayTake) {
+    ReplicaMove best = null;
+    int bestZones = 0;
+    double bestGain = GAIN_MIN;
+    for (Shard shard : layout.map().live()) {
+      if (moved.contains(shard.id()) || !mayMove.test(shard) || !layout.isCalm(shard)) {
+        continue;
+      }
+      long size = size(shard);
+      for (String from : shard.replicas().keySet()) {
+        List<String> others = others(shard, from);
+        Node to =
+            best(
+                others,
+                size,
+                node -> node.isWell() && !node.id().equals(from) && mayTake.test(node.id()));
+        if (to == null) {
+          continue;
+        }
+        int zones = crowd(from, others) - crowd(to.id(), others);
+        double gain = cost(from, size) - cost(to.id(), size) - 1 - Math.pow(size / unitBytes, 2);
+        if (zones > bestZones || (zones == bestZones && gain > bestGain)) {
+          best = new ReplicaMove(shard, from, to);
+          bestZones = zones;
+          bestGain = gain;
+        }
+      }
+    }
+    return best == null ? null : counted(best);
+  }
+
+  /**
+   * Returns at most one leadership for each node to pass on, to a node that leads at least two
+   * groups less. All nodes compute the same round, so they do not all choose one node.
+   */
+  public static List<ReplicaMove> ofLeaders(ClusterView layout, Predicate<Shard> mayMove) {
+    Map<String, Integer> led = layout.leaders();
+    String first = layout.group(0).leaderId();
+    if (first != null) {
+      led.merge(first, 1, Integer::sum);
+    }
+    List<Shard> free =
+        layout.map().live().stream()
+            .filter(
+                shard ->
+                    layout.isSettled(shard) && !layout.isBusy(shard.id()) && mayMove.test(shard))
+            .toList();
+    List<ReplicaMove> round = new ArrayList<>();
+    for (String from :
+        layout.nodes().stream()
+            .map(Node::id)
+            .sorted(Comparator.comparingInt(id -> -led.getOrDefault(id, 0)))
+            .toList()) {
+      ReplicaMove shift = ofLeader(layout, from, free, led);
+      if (shift != null) {
+        round.add(shift);
+        led.merge(from, -1, Integer::sum);
+        led.merge(shift.to().id(), 1, Integer::sum);
+      }
+    }
+    return round;
+  }
+
+  private static @Nullable ReplicaMove ofLeader(
+      ClusterView layout, String from, List<Shard> free, Map<String, Integer> led) {
+    ReplicaMove best = null;
+    int least = led.getOrDefault(from, 0) - 1;
+    for (Shard shard : free) {
+      if (!from.equals(layout.group(shard.id()).leaderId())) {
+        continue;
+      }
+      for (String id : shard.replicas().keySet()) {
+        Node to = layout.node(id);
+        if (to != null && to.isWell() && led.getOrDefault(id, 0) < least) {
+          best = new ReplicaMove(shard, from, to);
+          least = led.getOrDefault(id, 0);
+        }
+      }
+    }
+    return best;
+  }
+}

@@ -1,0 +1,146 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.group.Group;
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.access.AuthRevision;
+import io.raftkv.domain.access.RevokedToken;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.snapshot.StateImage;
+import io.raftkv.domain.state.AuthStateCopy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Makes the groups of shards know the users and their rights, which the first group has. Safe for
+ * any thread; does not block.
+ */
+public final class AuthStatePropagator {
+  private static final WriteReply TOO_LARGE = new WriteReply.Refused(Refusal.TOO_LARGE);
+
+  /** The size after which a step that amends a directory is full. */
+  private static final int STEP_BYTES = 256 << 10;
+
+  private final LocalReplicas groups;
+  private final Set<Long> told = ConcurrentHashMap.newKeySet(); // own groups that have not answered
+
+  /** Creates the use case for the groups of this node. */
+  public AuthStatePropagator(LocalReplicas groups) {
+    this.groups = groups;
+  }
+
+  /** Makes the groups that this node leads know the directory as this node does. */
+  public void lookAfterOwn() {
+    for (Shard shard : groups.map().live()) {
+      Group group = groups.of(shard.id());
+      if (group != null
+          && group.replication().cluster().leadership().isLeader()
+          && told.add(shard.id())) {
+        var _ =
+            tell(new LocalShard(groups, shard.id(), group))
+                .whenComplete((_, _) -> told.remove(shard.id()));
+      }
+    }
+  }
+
+  /**
+   * Makes the groups of all shards know the directory as this node does.
+   *
+   * @return whether all of them do now
+   */
+  public CompletableFuture<Boolean> tellAll() {
+    CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+    for (Shard shard : groups.map().live()) {
+      if (shard.attempt() > 0) { // else it gets the directory before its first key
+        all = all.thenCombine(tell(ShardLocator.ownGroup(shard, groups)), Boolean::logicalAnd);
+      }
+    }
+    return all;
+  }
+
+  /** Makes the group know the directory as this node does, and returns whether it does now. */
+  public CompletableFuture<Boolean> tell(ShardHandle place) {
+    long revision = groups.first().stateMachine().directory().revision();
+    if (revision == 0
+        || (place instanceof LocalShard(_, _, Group group)
+            && group.stateMachine().directory().revision() >= revision)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    // Only an image shows the directory of one moment, and the apply thread must not wait for one.
+    return CompletableFuture.supplyAsync(() -> directory(groups.first()), groups.waiting())
+        .thenCompose(entries -> replace(place, new ShardCommand.InstallAuthState(entries)))
+        .thenCompose(
+            reply ->
+                reply.equals(TOO_LARGE)
+                    ? place.amendDirectory(revision)
+                    : CompletableFuture.completedFuture(hasReached(reply, revision)));
+  }
+
+  /**
+   * Sends the whole directory if it may fit into an entry, since nodes of all versions know that
+   * step. Its size is only an estimate, so the log has the last word.
+   */
+  private CompletableFuture<WriteReply> replace(ShardHandle place, ShardCommand whole) {
+    return whole.approximateBytes() > 1.25 * groups.entryBytesMax()
+        ? CompletableFuture.completedFuture(TOO_LARGE)
+        : place.submit(new Command.ShardOp(whole));
+  }
+
+  private static boolean hasReached(WriteReply reply, long revision) {
+    return reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)
+        && done.number() >= revision;
+  }
+
+  /** Does {@link ShardHandle#amendDirectory} for a group of this node. */
+  CompletableFuture<Boolean> amend(LocalShard place, long revision) {
+    return ReadRouter.knowing(groups, revision)
+        .thenCompose(
+            first ->
+                first.refusal() == null
+                    ? place.group().readGate().whenReadable(ReadConsistency.LINEARIZABLE)
+                    : CompletableFuture.completedFuture(first))
+        .thenComposeAsync(
+            reached ->
+                reached.refusal() == null
+                    ? takeStep(place, revision)
+                    : CompletableFuture.completedFuture(false),
+            groups.waiting());
+  }
+
+  private CompletableFuture<Boolean> takeStep(LocalShard place, long revision) {
+    List<AuthEntry> known;
+    long nowMillis;
+    try (StateImage image = place.group().image()) {
+      known = image.directory();
+      nowMillis = image.view().clockMillis();
+    }
+    if (!known.isEmpty() && known.getFirst() instanceof AuthRevision(long own) && own >= revision) {
+      return CompletableFuture.completedFuture(true);
+    }
+    // The group would forget expired tokens after each step, and get them again with the next one.
+    List<AuthEntry> wanted = new ArrayList<>(directory(groups.first()));
+    wanted.removeIf(
+        entry -> entry instanceof RevokedToken token && token.expiresMillis() <= nowMillis);
+    return place
+        .submit(new Command.ShardOp(AuthStateCopy.nextStep(known, wanted, STEP_BYTES)))
+        .thenCompose(
+            reply ->
+                reply instanceof WriteReply.Applied && !hasReached(reply, revision)
+                    ? amend(place, revision)
+                    : CompletableFuture.completedFuture(hasReached(reply, revision)));
+  }
+
+  private static List<AuthEntry> directory(Group group) {
+    try (StateImage image = group.image()) {
+      return image.directory();
+    }
+  }
+}

@@ -1,0 +1,220 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.group.Group;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.ownership.LeaseShardIndex;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.state.StateMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The copies of leases in the groups of shards. The first group has all leases, and alone measures
+ * their time. A shard gets a copy before its first key is attached to the lease, and the copy ends
+ * with the keys once the first group no longer has the lease.
+ */
+public final class LeaseCopies {
+  private static final int ENDED_AT_ONCE = 500;
+
+  private final LocalReplicas groups;
+
+  /** Creates the copies of the groups of this node. */
+  public LeaseCopies(LocalReplicas groups) {
+    this.groups = groups;
+  }
+
+  /**
+   * Sends a write to the group once it has copies of the leases.
+   *
+   * @param failed returns the reply to a write that failed like this
+   */
+  <T> CompletableFuture<T> lend(
+      LocalShard place,
+      Stream<Long> leases,
+      Supplier<CompletableFuture<T>> write,
+      Function<WriteReply, T> failed) {
+    List<Long> named = leases.filter(id -> id != Command.NO_LEASE).distinct().toList();
+    if (named.isEmpty() || place.id() == 0) {
+      return write.get();
+    }
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached ->
+                reached.refusal() == null
+                    ? note(place.id(), named)
+                        .thenCompose(
+                            failure ->
+                                failure == null
+                                    ? copy(place.group(), named)
+                                    : CompletableFuture.completedFuture(failure))
+                    : CompletableFuture.completedFuture(new WriteReply.Refused(reached.refusal())))
+        .thenCompose(
+            obstacle ->
+                obstacle == null
+                    ? write.get()
+                    : CompletableFuture.completedFuture(failed.apply(obstacle)));
+  }
+
+  /** Notes the loans in the first group, and returns the reply that prevents it, or null. */
+  private CompletableFuture<@Nullable WriteReply> note(long shard, List<Long> leases) {
+    LeaseShardIndex loans = groups.first().stateMachine().territory().loans();
+    return leases.stream().allMatch(id -> loans.of(id).contains(shard))
+        ? CompletableFuture.completedFuture(null)
+        : submit(groups.first(), new ShardCommand.RegisterLeases(shard, leases));
+  }
+
+  private static CompletableFuture<@Nullable WriteReply> submit(Group group, ShardCommand step) {
+    return group
+        .commit()
+        .submit(new Command.ShardOp(step))
+        .thenApply(reply -> reply instanceof WriteReply.Applied ? null : reply);
+  }
+
+  /** Copies the leases, and returns the reply that prevents it, or null. */
+  private CompletableFuture<@Nullable WriteReply> copy(Group group, List<Long> leases) {
+    CompletableFuture<@Nullable WriteReply> obstacle = CompletableFuture.completedFuture(null);
+    for (long id : leases) {
+      Lease lease = groups.first().stateMachine().leases().get(id);
+      Lease known = group.stateMachine().leases().get(id);
+      if (lease == null) {
+        obstacle =
+            obstacle.thenCompose(
+                before ->
+                    before == null ? drop(group, id) : CompletableFuture.completedFuture(before));
+        continue;
+      }
+      if (known == null || known.timeToLiveMillis() != lease.timeToLiveOfCopies()) {
+        ShardCommand copy = new ShardCommand.CopyLease(copyOf(lease));
+        obstacle =
+            obstacle.thenCompose(
+                before ->
+                    before == null
+                        ? submit(group, copy)
+                        : CompletableFuture.completedFuture(before));
+      }
+    }
+    return obstacle;
+  }
+
+  /**
+   * Ends the copy of a lease that has ended. The group then judges the write itself: it may be a
+   * retry, or name the lease in a list that does not run.
+   */
+  private CompletableFuture<@Nullable WriteReply> drop(Group group, long id) {
+    return group
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .<@Nullable WriteReply>thenApply(
+            reached -> {
+              if (reached.refusal() != null) {
+                return new WriteReply.Refused(reached.refusal());
+              }
+              if (group.stateMachine().leases().get(id) == null) {
+                return null;
+              }
+              var _ = end(group);
+              return new WriteReply.Refused(Refusal.MOVED);
+            });
+  }
+
+  public static TransferredKey.LeaseCopy copyOf(Lease lease) {
+    return new TransferredKey.LeaseCopy(lease.id(), lease.timeToLiveOfCopies());
+  }
+
+  /** Ends the copies whose leases have ended, in the groups that this node leads. */
+  public void endOrphans() {
+    for (Shard shard : groups.map().live()) {
+      Group group = groups.of(shard.id());
+      if (group != null && group.replication().cluster().leadership().isLeader()) {
+        var _ = end(group);
+      }
+    }
+  }
+
+  private List<TransferredKey.LeaseCopy> orphans(Group group) {
+    List<TransferredKey.LeaseCopy> orphans = new ArrayList<>();
+    // This node may not know yet of a lease that was granted later.
+    long known = groups.first().stateMachine().view().appliedIndex();
+    for (Lease copy : group.stateMachine().leases().after(0)) {
+      Lease lease = groups.first().stateMachine().leases().get(copy.id());
+      if (copy.isCopy()
+          && copy.grantIndexOfOriginal() <= known
+          && (lease == null || lease.timeToLiveOfCopies() != copy.timeToLiveMillis())
+          && !isClaimed(group.stateMachine(), copy)) {
+        orphans.add(copyOf(copy));
+        if (orphans.size() == ENDED_AT_ONCE) {
+          break;
+        }
+      }
+    }
+    return orphans;
+  }
+
+  /** Returns whether the copy cannot end now. It must not take the place of one that can. */
+  private static boolean isClaimed(StateMachine state, Lease copy) {
+    return state.territory().claims().blockAny(state.leases().keys(copy.id()));
+  }
+
+  private CompletableFuture<?> end(Group group) {
+    List<TransferredKey.LeaseCopy> orphans = orphans(group);
+    return orphans.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : group.commit().submit(new Command.ShardOp(new ShardCommand.EndCopies(orphans)));
+  }
+
+  /** Returns the shards that may have keys of the lease; of any lease if the id is 0. */
+  public List<ShardHandle> holders(long lease) {
+    List<Long> lent = groups.first().stateMachine().territory().loans().of(lease);
+    return groups.map().live().stream()
+        .filter(
+            shard ->
+                lease == 0
+                    ? shard.attempt() > 0
+                    : lent.contains(shard.id()) || hasCopyHere(shard, lease))
+        .map(shard -> ShardLocator.ownGroup(shard, groups))
+        .toList();
+  }
+
+  private boolean hasCopyHere(Shard shard, long lease) {
+    Group group = groups.of(shard.id());
+    return group != null && group.stateMachine().leases().get(lease) != null;
+  }
+
+  /** Ends the copies of one lease, and returns the number of keys that left with them. */
+  public static CompletableFuture<Integer> end(Lease lease, List<ShardHandle> holders) {
+    CompletableFuture<Integer> keys = CompletableFuture.completedFuture(0);
+    for (ShardHandle place : holders) {
+      keys = keys.thenCombine(place.endCopy(copyOf(lease)), Integer::sum);
+    }
+    return keys;
+  }
+
+  /** Ends the copy that the group has, and returns the number of keys that left with it. */
+  static CompletableFuture<Integer> end(Group group, TransferredKey.LeaseCopy copy) {
+    return group.stateMachine().leases().get(copy.id()) == null
+        ? CompletableFuture.completedFuture(0)
+        : group
+            .commit()
+            .submit(new Command.ShardOp(new ShardCommand.EndCopies(List.of(copy))))
+            .thenApply(
+                reply ->
+                    reply instanceof WriteReply.Applied(Outcome.LeasesEnded ended)
+                        ? ended.keys()
+                        : 0); // endOrphans does it later
+  }
+}

@@ -1,0 +1,29 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.group.Group;
+import io.raftkv.domain.shard.ShardMap;
+import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
+
+/** The groups in which this node takes part. Thread-safe. */
+public interface LocalReplicas {
+  /** Returns the first group. It has the users, the table of shards, and the keys of no shard. */
+  Group first();
+
+  /** Returns the group of the shard; null if this node has not opened it. */
+  @Nullable Group of(long shardId);
+
+  /** Returns the way to the groups in which only other nodes take part. */
+  ShardClient distant();
+
+  /** Returns an executor for what has to wait until keys have moved. Its tasks never block. */
+  ScheduledExecutorService waiting();
+
+  /** Returns the size of the largest entry in the log of a shard, by this node's settings. */
+  int entryBytesMax();
+
+  /** Returns the table of shards as this node knows it now. */
+  default ShardMap map() {
+    return first().stateMachine().territory().map();
+  }
+}

@@ -1,0 +1,244 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.application.shard.rpc.RequestContext;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.shard.transfer.RangeTransferWorker;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.ownership.ShardOwnership;
+import io.raftkv.domain.shard.TransferredKey;
+import io.raftkv.domain.state.StateMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A group in which this node takes part. */
+public record LocalShard(LocalReplicas groups, long id, Group group) implements ShardHandle {
+  /** The greatest number of keys that a transaction over several shards may find in one. */
+  private static final int CLAIMED_KEYS_MAX = 10_000;
+
+  /** The greatest size of these keys and their values, in bytes. */
+  private static final long CLAIMED_BYTES_MAX = 16L << 20;
+
+  public static LocalShard first(LocalReplicas groups) {
+    return new LocalShard(groups, 0, groups.first());
+  }
+
+  @Override
+  public <R> CompletableFuture<ReadResult<R>> read(RequestContext sender, KvRequest.Read<R> call) {
+    return group.store().forSender(sender).execute(call).thenApply(reply -> result(call, reply));
+  }
+
+  private <R> ReadResult<R> result(KvRequest.Read<R> call, R reply) {
+    if (id == 0) {
+      return new ReadResult<>(reply, 0);
+    }
+    return hasLeft(call.refusal(reply))
+        ? new ReadResult<>(call.refused(Refusal.MOVED), 0)
+        : new ReadResult<>(reply, group.stateMachine().directory().revision());
+  }
+
+  /** Returns whether the refusal says that this replica has stopped serving, while others may. */
+  public static boolean hasLeft(@Nullable Refusal why) {
+    return why == Refusal.REMOVED || why == Refusal.SHUTTING_DOWN || why == Refusal.RECOVERING;
+  }
+
+  @Override
+  public <R> CompletableFuture<R> write(
+      RequestContext sender, KvRequest.Write<R> call, long nextAttempt) {
+    if (id == 0) {
+      return propose(sender, call, nextAttempt);
+    }
+    boolean wasBehind = isBehind(sender);
+    return new LeaseCopies(groups)
+        .lend(this, call.leases(), () -> propose(sender, call, nextAttempt), call::failed)
+        .thenApply(reply -> groups.distant().shown().noteLocal(id, reply))
+        .thenApply(
+            reply ->
+                hasLeft(call.refusal(reply))
+                        || (wasBehind && call.failure(reply) instanceof WriteReply.Denied)
+                    ? call.refused(Refusal.MOVED)
+                    : reply);
+  }
+
+  /**
+   * Proposes the write, unless it has an id and the sender has missed a move of this group. The
+   * keys may then have left and returned, and a group that the sender has not asked may remember
+   * the write. A group that requires fences decides that in its log. For any other group this
+   * replica decides. It may lag a little, because {@link RangeTransferWorker} lets no keys return
+   * at once.
+   */
+  private <R> CompletableFuture<R> propose(
+      RequestContext sender, KvRequest.Write<R> call, long nextAttempt) {
+    if (call.id() == null || nextAttempt == 0) {
+      return group.store().forSender(sender).execute(call);
+    }
+    KeyValueStore store = group.store().forSender(sender, nextAttempt);
+    if (group.stateMachine().territory().requiresFences()) {
+      return store.execute(call);
+    }
+    if (!group.store().isOpen()) {
+      return CompletableFuture.completedFuture(call.refused(Refusal.RECOVERING));
+    }
+    return group
+        .recentBarrier()
+        .reach()
+        .thenCompose(
+            reached -> {
+              boolean isMissed = group.stateMachine().territory().attempt() >= nextAttempt;
+              Refusal why = isMissed ? Refusal.MOVED : reached.refusal();
+              return why == null
+                  ? store.execute(call)
+                  : CompletableFuture.completedFuture(call.refused(why));
+            });
+  }
+
+  /**
+   * Returns whether the group knows an older directory than the one by which the caller was
+   * admitted. The groups of shards follow the directory of the first group.
+   */
+  private boolean isBehind(RequestContext sender) {
+    return group.stateMachine().directory().revision() < sender.directoryRevision();
+  }
+
+  @Override
+  public CompletableFuture<WriteReply> submit(Command.Internal command) {
+    return group.commit().submit(command);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> amendDirectory(long revision) {
+    return new AuthStatePropagator(groups).amend(this, revision);
+  }
+
+  @Override
+  public CompletableFuture<Vote> claim(ShardRequest.PrepareAndRead question) {
+    TwoPhaseCommand.Prepare take = question.take();
+    return new LeaseCopies(groups)
+        .lend(this, question.leases().stream(), () -> submit(take), failed -> failed)
+        .thenCompose(
+            reply ->
+                reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied _)
+                    ? caughtUp(group.stateMachine().territory().claims().find(take.id()) != null)
+                        .thenApply(
+                            reached ->
+                                reached.refusal() == null
+                                    ? claimed(take.keys())
+                                    : new Vote.No(
+                                        new WriteReply.Unknown(
+                                            "the claimed keys could not be read")))
+                    : CompletableFuture.completedFuture(new Vote.No(reply)));
+  }
+
+  /** Waits until this replica knows all that was acknowledged, unless it knows enough already. */
+  private CompletableFuture<ReadBarrier.Reached> caughtUp(boolean knowsEnough) {
+    return knowsEnough
+        ? CompletableFuture.completedFuture(new ReadBarrier.Reached(null))
+        : group.readGate().whenReadable(ReadConsistency.LINEARIZABLE);
+  }
+
+  /** Reads the newest versions of claimed keys. They cannot change meanwhile. */
+  private Vote claimed(KeyRanges keys) {
+    List<KeyEntry> entries = new ArrayList<>();
+    long[] bytes = new long[1];
+    BooleanSupplier fits =
+        () -> entries.size() <= CLAIMED_KEYS_MAX && bytes[0] <= CLAIMED_BYTES_MAX;
+    for (KeyRange range : keys.parts()) {
+      group
+          .stateMachine()
+          .keySpace()
+          .scan(
+              range,
+              Long.MAX_VALUE,
+              false,
+              entry -> {
+                entries.add(entry);
+                bytes[0] += entry.key().size() + entry.versioned().value().size();
+                return fits.getAsBoolean();
+              });
+    }
+    return fits.getAsBoolean()
+        ? new Vote.Yes(
+            new ShardResponse.Prepared(
+                entries,
+                group.stateMachine().directory().revision(),
+                group.store().roomBytes(),
+                group.stateMachine().territory().attempt()))
+        : new Vote.No(new WriteReply.Applied(new Outcome.TooManyKeys()));
+  }
+
+  @Override
+  public CompletableFuture<ShardResponse.StoredOutcome> recall(
+      ShardRequest.LookupOutcome question) {
+    StateMachine state = group.stateMachine();
+    return caughtUp(state.territory().attempt() >= question.attempt())
+        .thenApply(
+            reached ->
+                new ShardResponse.StoredOutcome(
+                    state.recall(question.client(), question.sequence()), reached.refusal()));
+  }
+
+  @Override
+  public CompletableFuture<ShardResponse.Ownership> holds(KeyRange keys) {
+    return caughtUp(false)
+        .thenApply(
+            reached -> {
+              ShardOwnership territory = group.stateMachine().territory();
+              boolean isNew = id != 0 && territory.isUndivided();
+              return new ShardResponse.Ownership(
+                  !isNew && territory.holds(List.of(keys)), reached.refusal());
+            });
+  }
+
+  @Override
+  public CompletableFuture<ShardResponse.Keys> leased(
+      long lease, KeyRanges within, int keysAtMost) {
+    return caughtUp(false)
+        .thenApply(
+            reached ->
+                new ShardResponse.Keys(
+                    reached.refusal() == null ? leasedNow(lease, within, keysAtMost) : List.of(),
+                    reached.refusal()));
+  }
+
+  /** Returns the keys with the copies of those that move, since rights are judged by them. */
+  private List<Key> leasedNow(long lease, KeyRanges within, int keysAtMost) {
+    Stream<Long> leases =
+        lease == 0 ? group.stateMachine().leases().all().stream().map(Lease::id) : Stream.of(lease);
+    List<Key> found = new ArrayList<>();
+    leases.forEach(
+        id -> {
+          for (Key key : group.stateMachine().leases().keys(id)) {
+            if (found.size() == keysAtMost) {
+              return;
+            }
+            if (within.contains(key)) {
+              found.add(key);
+            }
+          }
+        });
+    return found;
+  }
+
+  @Override
+  public CompletableFuture<Integer> endCopy(TransferredKey.LeaseCopy lease) {
+    return caughtUp(false).thenCompose(_ -> LeaseCopies.end(group, lease));
+  }
+}

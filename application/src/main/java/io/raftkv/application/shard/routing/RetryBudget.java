@@ -1,0 +1,64 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.kv.KvRequest;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * The time that one request has. Keys that move or are claimed cannot be had for some milliseconds,
+ * and the request tries again for as long as its deadline allows.
+ */
+public final class RetryBudget {
+  private static final long PAUSE_NANOS = 2_000_000;
+  private static final long PAUSE_NANOS_MAX = 50_000_000;
+
+  private final LocalReplicas groups;
+  private final long beganNanos = System.nanoTime();
+
+  public RetryBudget(LocalReplicas groups) {
+    this.groups = groups;
+  }
+
+  /** Returns the time until the deadline; negative after it. */
+  Duration left() {
+    return groups.first().commit().deadline().minusNanos(System.nanoTime() - beganNanos);
+  }
+
+  /** Makes attempts until one finds its keys, and returns the reply to the last one. */
+  public <R> CompletableFuture<R> untilFound(
+      KvRequest<R> request, Supplier<CompletableFuture<R>> attempt) {
+    return repeat(attempt, reply -> request.refusal(reply) == Refusal.MOVED);
+  }
+
+  /** Makes attempts as long as they are in vain, and returns the reply to the last one. */
+  public <T> CompletableFuture<T> repeat(
+      Supplier<CompletableFuture<T>> attempt, Predicate<T> isInVain) {
+    CompletableFuture<T> made = attempt.get();
+    return made.thenCompose(
+        reply ->
+            isInVain.test(reply)
+                    && left().toNanos() > 2 * PAUSE_NANOS_MAX
+                    && !groups.waiting().isShutdown()
+                ? pause().thenCompose(_ -> repeat(attempt, isInVain))
+                : made);
+  }
+
+  /** Pauses for a random time, so that transactions which were in each other's way part. */
+  private CompletableFuture<?> pause() {
+    long longest = Math.min(PAUSE_NANOS + (System.nanoTime() - beganNanos) / 8, PAUSE_NANOS_MAX);
+    CompletableFuture<?> due = new CompletableFuture<>();
+    var _ =
+        groups
+            .waiting()
+            .schedule(
+                () -> due.complete(null),
+                ThreadLocalRandom.current().nextLong(longest / 4, longest),
+                TimeUnit.NANOSECONDS);
+    return due;
+  }
+}

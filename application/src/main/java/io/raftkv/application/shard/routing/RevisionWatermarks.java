@@ -1,0 +1,208 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.RangeDeletionReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.api.kv.TxnReply;
+import io.raftkv.application.shard.rpc.RequestContext;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+
+/**
+ * The greatest revision of each shard that this node has shown or acknowledged. Stale reads of a
+ * shard may go to any of its replicas, and one of those may be behind the one that answered before.
+ * Such a read is repeated as a linearizable one. After a reply that names no revision, the next
+ * read is linearizable from the start. Thread-safe; does not block.
+ */
+public final class RevisionWatermarks {
+  private static final long NONE = StoreStatistics.UNKNOWN_REVISION;
+
+  private final Map<Long, Watermark> byShard = new ConcurrentHashMap<>();
+  private final LongPredicate exists;
+
+  /** The revision that this node has shown of one shard. */
+  private static final class Watermark {
+    private final AtomicLong revision = new AtomicLong(NONE);
+
+    /** The greatest revision in a list of the shards. */
+    private final AtomicLong listed = new AtomicLong(NONE);
+
+    /** The number of replies that have shown a state of the shard without its revision. */
+    private final AtomicLong undated = new AtomicLong();
+
+    /**
+     * The number of those replies that the revision covers. It is negative until the revision
+     * covers what the node showed before its last start.
+     */
+    private final AtomicLong covered = new AtomicLong(-1);
+
+    void raise(long shown) {
+      if (shown > revision.get()) {
+        revision.accumulateAndGet(shown, Math::max);
+      }
+    }
+  }
+
+  /** Creates an empty table, which forgets the ids of shards that no longer exist. */
+  RevisionWatermarks(LongPredicate exists) {
+    this.exists = exists;
+  }
+
+  private Watermark of(long shard) {
+    Watermark known = byShard.get(shard);
+    if (known != null) {
+      return known;
+    }
+    byShard.keySet().removeIf(id -> !exists.test(id));
+    return byShard.computeIfAbsent(shard, _ -> new Watermark());
+  }
+
+  /** Reads at the place. The reply shows no less than any earlier one of this node. */
+  <R> CompletableFuture<ShardHandle.ReadResult<R>> read(
+      ShardHandle place, RequestContext sender, KvRequest.Read<R> call) {
+    if (place.id() == 0) {
+      return place.read(sender, call); // always this node's own replica, whose barrier sees to it
+    }
+    Watermark shown = of(place.id());
+    // The barrier of a replica on this node covers the time before the start by itself.
+    long undated = shown.undated.get();
+    boolean isCovered =
+        shown.covered.get() >= undated || (undated == 0 && place instanceof LocalShard);
+    if (call.consistency() == ReadConsistency.LINEARIZABLE || !isCovered) {
+      return place
+          .read(sender, call.linearizable())
+          .thenApply(result -> pass(shown, result, undated));
+    }
+    long least = shown.revision.get();
+    return place
+        .read(sender, call)
+        .thenCompose(
+            result -> {
+              long revision = revisionIn(result.reply());
+              return revision == NONE || revision >= least
+                  ? CompletableFuture.completedFuture(pass(shown, result, undated))
+                  : read(place, sender, call.linearizable());
+            });
+  }
+
+  private static <R> ShardHandle.ReadResult<R> pass(
+      Watermark shown, ShardHandle.ReadResult<R> result, long undated) {
+    long revision = revisionIn(result.reply());
+    if (revision != NONE) {
+      shown.raise(revision);
+      if (undated > shown.covered.get()) {
+        shown.covered.accumulateAndGet(undated, Math::max);
+      }
+    }
+    return result;
+  }
+
+  /** Notes that a client learns of this revision of the shard. */
+  public void raise(long shard, long revision) {
+    if (shard != 0) {
+      of(shard).raise(revision);
+    }
+  }
+
+  /**
+   * Returns the revision for a list of the shards, which never goes back.
+   *
+   * @param reported the revision of a replica that has caught up, or the unknown revision
+   */
+  public long listed(long shard, long reported) {
+    Watermark shown = of(shard);
+    return reported == NONE && shown.listed.get() == NONE
+        ? NONE
+        : shown.listed.accumulateAndGet(Math.max(reported, shown.revision.get()), Math::max);
+  }
+
+  /** Notes the reply of this node's replica to a write, and returns the reply. */
+  <R> R noteLocal(long shard, R reply) {
+    raise(shard, revisionIn(reply));
+    return reply;
+  }
+
+  /** Notes another node's reply to a write, and returns the reply. */
+  <R> R noteRemote(long shard, KvRequest.Write<R> write, R reply) {
+    raise(shard, revisionIn(reply));
+    if (write.failure(reply) instanceof WriteReply.Applied(Outcome outcome) && isUndated(outcome)) {
+      of(shard).undated.incrementAndGet();
+    }
+    return reply;
+  }
+
+  /**
+   * Notes another node's response if a client may learn the shard's state from it. Replies to a
+   * {@link KvRequest} are noted by the methods above.
+   */
+  ShardResponse note(long shard, ShardRequest.Body question, ShardResponse reply) {
+    switch (question) {
+      case ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand.Commit _)),
+          ShardRequest.Propose(Command.TwoPhaseOp(TwoPhaseCommand.Resolve _)) -> {
+        if (reply.failure() instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {
+          raise(shard, done.number());
+        }
+      }
+      default -> {
+        if (isUndated(reply)) {
+          of(shard).undated.incrementAndGet();
+        }
+      }
+    }
+    return reply;
+  }
+
+  /** Returns whether the outcome tells about a key, but not at which revision of the shard. */
+  private static boolean isUndated(Outcome outcome) {
+    return outcome instanceof Outcome.KeyNotFound || outcome instanceof Outcome.PreconditionFailed;
+  }
+
+  private static boolean isUndated(ShardResponse reply) {
+    return switch (reply) {
+      case ShardResponse.CopyEnded _, ShardResponse.Prepared _ -> true;
+      case ShardResponse.Keys leased -> leased.refusal() == null;
+      case ShardResponse.StoredOutcome recalled -> recalled.outcome() != null;
+      default -> false;
+    };
+  }
+
+  /** Returns the revision that the reply to a {@link KvRequest} shows, if any. */
+  private static <R> long revisionIn(R reply) {
+    return switch (reply) {
+      case ReadReply.Found found -> found.storeRevision();
+      case ReadReply.NotFound absent -> absent.storeRevision();
+      case PageReply.Page page -> page.currentRevision();
+      case ReadFailure.NotYet(long reached) -> reached;
+      case TxnReply.Done done -> done.revision();
+      case OrderedTxnReply.Done done -> done.revision();
+      case RangeDeletionReply.Done done -> done.revision();
+      case WriteReply.Applied(Outcome outcome) -> revisionOf(outcome);
+      default -> NONE;
+    };
+  }
+
+  private static long revisionOf(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Written written -> written.revision();
+      case Outcome.Deleted deleted -> deleted.revision();
+      case Outcome.BatchApplied batch -> batch.revision();
+      case Outcome.DeadlineSet set -> set.revision();
+      case Outcome.PreconditionFailed failed -> failed.currentRevision();
+      default -> NONE;
+    };
+  }
+}

@@ -1,0 +1,221 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.shard.rpc.ShardTransport;
+import io.raftkv.application.shard.rpc.StatsResponse;
+import io.raftkv.domain.shard.Shard;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/** The way to the groups in which this node takes no part. Thread-safe; does not block. */
+public final class ShardClient {
+  /** The longest time to wait for one node if another one can answer as well. */
+  private static final Duration ATTEMPT = Duration.ofSeconds(1);
+
+  /** The time for which a node that gave no answer is asked last. */
+  private static final Duration SHUNNED = Duration.ofSeconds(3);
+
+  /** The refusals that say something about one node, and nothing about its group. */
+  private static final Set<Refusal> OF_ONE_NODE =
+      Set.of(
+          Refusal.NO_LEADER,
+          Refusal.RECOVERING,
+          Refusal.REMOVED,
+          Refusal.DIVERGED,
+          Refusal.OUTDATED,
+          Refusal.LOG_FAILED,
+          Refusal.LOG_STALLED,
+          Refusal.SHUTTING_DOWN);
+
+  private final LocalReplicas groups;
+  private final String nodeId;
+  private final ShardTransport neighbours;
+  private final ShardStatsCollector survey;
+  private final RevisionWatermarks shown;
+  private final Map<String, Long> silentNanos = new ConcurrentHashMap<>(); // by address
+  private final LongAdder forwarded = new LongAdder();
+
+  /**
+   * Creates the way from this node.
+   *
+   * @param nodeId the id of this node
+   */
+  public ShardClient(LocalReplicas groups, String nodeId, ShardTransport neighbours) {
+    this.groups = groups;
+    this.nodeId = nodeId;
+    this.neighbours = neighbours;
+    this.survey = new ShardStatsCollector(groups);
+    this.shown = new RevisionWatermarks(id -> groups.map().find(id) != null);
+  }
+
+  /** Returns the id of this node. */
+  public String nodeId() {
+    return nodeId;
+  }
+
+  /** Returns the other nodes. */
+  ShardTransport neighbours() {
+    return neighbours;
+  }
+
+  /** Returns how much of each group this node has shown to its clients. */
+  public RevisionWatermarks shown() {
+    return shown;
+  }
+
+  /** Returns what this node knows of the groups. */
+  public ShardStatsCollector survey() {
+    return survey;
+  }
+
+  /** Returns the number of clients' requests that this node has sent to others. */
+  public long forwarded() {
+    return forwarded.sum();
+  }
+
+  /**
+   * Asks one of the nodes that have the shard.
+   *
+   * @param repeatable whether the question may be asked twice
+   * @return the answer; {@link ShardResponse.NoReplica} if no node has the shard
+   */
+  CompletableFuture<ShardResponse> ask(
+      Shard shard, ShardRequest.Body question, boolean repeatable) {
+    if (question instanceof ShardRequest.Execute) {
+      forwarded.increment();
+    }
+    return new RemoteCall(shard, question, repeatable)
+        .run()
+        .thenApply(reply -> shown.note(shard.id(), question, reply));
+  }
+
+  /** Returns the addresses of the other nodes that are to have the shard, the best one first. */
+  public List<String> addresses(Shard shard) {
+    StatsResponse.ShardStats known = survey.description(shard);
+    List<String> nodes = new ArrayList<>();
+    List<String> silent = new ArrayList<>();
+    shard
+        .replicas()
+        .forEach(
+            (id, address) -> {
+              if (id.equals(nodeId)) {
+                return;
+              }
+              Long since = silentNanos.get(address);
+              if (since != null && System.nanoTime() - since < SHUNNED.toNanos()) {
+                silent.add(address);
+              } else {
+                nodes.add(known != null && id.equals(known.leaderId()) ? 0 : nodes.size(), address);
+              }
+            });
+    nodes.addAll(silent);
+    return nodes;
+  }
+
+  /** Asks this node, and no other one. */
+  public CompletableFuture<ShardResponse> askNode(
+      String address, Shard shard, ShardRequest.Body question, Duration deadline) {
+    return neighbours.ask(address, new ShardRequest(shard.id(), question), deadline);
+  }
+
+  /** One question on its way from node to node. */
+  private final class RemoteCall {
+    private final Shard shard;
+    private final ShardRequest.Body question;
+    private final boolean repeatable;
+    private final RetryBudget patience = new RetryBudget(groups);
+
+    /** The silence of a node that may have done the write. No later refusal makes up for it. */
+    private ShardResponse.@Nullable NoResponse inDoubt;
+
+    RemoteCall(Shard shard, ShardRequest.Body question, boolean repeatable) {
+      this.shard = shard;
+      this.question = question;
+      this.repeatable = repeatable;
+    }
+
+    CompletableFuture<ShardResponse> run() {
+      return patience
+          .repeat(
+              this::round, reply -> !(reply instanceof ShardResponse.NoReplica) && goesOn(reply))
+          .thenApply(
+              reply ->
+                  inDoubt != null
+                          && (reply.refusal() != null
+                              || reply.failure() instanceof WriteReply.Denied)
+                      ? inDoubt
+                      : reply);
+    }
+
+    /**
+     * Asks the nodes that the table names. If none has the shard, it is on its way to them or the
+     * table is stale, so all others are asked.
+     */
+    private CompletableFuture<ShardResponse> round() {
+      List<String> named =
+          addresses(Objects.requireNonNullElse(groups.map().find(shard.id()), shard));
+      return ask(named, new ShardResponse.NoReplica())
+          .thenCompose(
+              reply ->
+                  goesOn(reply)
+                      ? ask(others(named), reply)
+                      : CompletableFuture.completedFuture(reply));
+    }
+
+    private List<String> others(List<String> named) {
+      return groups.first().replication().cluster().lastReported().stream()
+          .filter(Cluster.Member::answers)
+          .map(Cluster.Member::address)
+          .filter(address -> !named.contains(address))
+          .toList();
+    }
+
+    /** Returns whether another node is to be asked after this reply. */
+    private boolean goesOn(ShardResponse reply) {
+      Refusal why = reply.refusal();
+      return reply instanceof ShardResponse.NoReplica
+          || (why != null && OF_ONE_NODE.contains(why))
+          || (repeatable && reply instanceof ShardResponse.NoResponse);
+    }
+
+    private CompletableFuture<ShardResponse> ask(List<String> left, ShardResponse last) {
+      Duration time = patience.left();
+      if (left.isEmpty() || !time.isPositive()) {
+        return CompletableFuture.completedFuture(last);
+      }
+      String address = left.getFirst();
+      boolean isPatient = !repeatable || left.size() == 1 || time.compareTo(ATTEMPT) < 0;
+      return askNode(address, shard, question, isPatient ? time : ATTEMPT)
+          .thenCompose(
+              reply -> {
+                if (reply instanceof ShardResponse.NoResponse lost) {
+                  silentNanos.put(address, System.nanoTime());
+                  inDoubt = lost.mayBeDone() && writes() ? lost : inDoubt;
+                }
+                return goesOn(reply)
+                    ? ask(
+                        left.subList(1, left.size()),
+                        reply instanceof ShardResponse.NoReplica ? last : reply)
+                    : CompletableFuture.completedFuture(reply);
+              });
+    }
+
+    private boolean writes() {
+      return question instanceof ShardRequest.Propose
+          || question instanceof ShardRequest.Execute(_, KvRequest.Write<?> _, _);
+    }
+  }
+}

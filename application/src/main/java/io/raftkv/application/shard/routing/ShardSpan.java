@@ -1,0 +1,69 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of a request that belong together: those of one shard, or those of none.
+ *
+ * @param shard null if the first group has the keys
+ * @param ranges ascending and disjoint
+ */
+public record ShardSpan(@Nullable Shard shard, List<KeyRange> ranges) {
+  private static final Comparator<Key> FIRST_TO_LAST =
+      Comparator.nullsFirst(Comparator.naturalOrder());
+
+  /** Splits the ranges by the shards to which their keys belong, in the order of the keys. */
+  public static List<ShardSpan> of(List<KeyRange> ranges, ShardMap map) {
+    if (map.live().isEmpty()) {
+      return List.of(new ShardSpan(null, ranges));
+    }
+    List<ShardSpan> parts = new ArrayList<>();
+    for (KeyRange range : ranges) {
+      Key sole = range.soleKey();
+      if (sole != null) {
+        parts.add(new ShardSpan(map.shardOf(sole), List.of(range)));
+        continue;
+      }
+      KeyRanges rest = KeyRanges.of(List.of(range));
+      for (Shard shard : map.touching(range)) {
+        parts.add(new ShardSpan(shard, List.of(shard.range().and(range))));
+        rest = rest.without(shard.range());
+      }
+      rest.parts().forEach(left -> parts.add(new ShardSpan(null, List.of(left))));
+    }
+    if (parts.stream().allMatch(part -> part.shard == null)) {
+      return List.of(new ShardSpan(null, ranges));
+    }
+    parts.sort(Comparator.comparing(part -> part.ranges.getFirst().from(), FIRST_TO_LAST));
+    return parts;
+  }
+
+  /** Works as {@link #of}, with all ranges of one shard, or of none, in one part. */
+  public static List<ShardSpan> byShard(List<KeyRange> ranges, ShardMap map) {
+    Map<Long, ShardSpan> parts = new LinkedHashMap<>();
+    for (ShardSpan part : of(ranges, map)) {
+      parts.merge(part.group(), part, ShardSpan::with);
+    }
+    return List.copyOf(parts.values());
+  }
+
+  /** Returns the id of the shard; 0 for the first group. */
+  public long group() {
+    return shard == null ? 0 : shard.id();
+  }
+
+  private ShardSpan with(ShardSpan more) {
+    return new ShardSpan(shard, Stream.concat(ranges.stream(), more.ranges.stream()).toList());
+  }
+}

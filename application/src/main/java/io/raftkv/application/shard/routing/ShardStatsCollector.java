@@ -1,0 +1,331 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Cluster.Member;
+import io.raftkv.application.api.admin.Leadership;
+import io.raftkv.application.api.admin.NodeCondition;
+import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.placement.ClusterView;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.shard.rpc.StatsRequest;
+import io.raftkv.application.shard.rpc.StatsResponse;
+import io.raftkv.application.shard.rpc.StatsResponse.ShardStats;
+import io.raftkv.domain.shard.Shard;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The sizes, loads, members and leaders of all groups. It costs one question to each node, however
+ * many shards there are. Thread-safe.
+ */
+public final class ShardStatsCollector {
+  private static final Duration DEADLINE = Duration.ofSeconds(2);
+
+  /** The age at which a report no longer tells who leads. */
+  private static final Duration STALE = Duration.ofSeconds(5);
+
+  /** The time for which the last report of a silent node still limits writes. */
+  private static final Duration LIMITING = Duration.ofMinutes(1);
+
+  private final LocalReplicas groups;
+  private final Map<String, Received> reports = new ConcurrentHashMap<>();
+  private final Map<Long, Rates> rates = new ConcurrentHashMap<>();
+  private volatile Map<Long, ShardStats> descriptions = Map.of();
+  private volatile String zone = "";
+
+  private volatile Executor searching = Runnable::run;
+  private volatile long replicasMax = Long.MAX_VALUE;
+
+  private record Received(StatsResponse.Report report, long askedNanos) {}
+
+  /** The counters of a replica, and their growth in a second, smoothed over about five seconds. */
+  private record Rates(long nanos, long read, long written, double reads, double writes) {
+    Rates then(Rates now) {
+      double seconds = Math.max(1, now.nanos - nanos) / 1e9;
+      double weight = 1 - Math.exp(-seconds / 5);
+      return new Rates(
+          now.nanos,
+          now.read,
+          now.written,
+          reads + weight * (Math.max(0, now.read - read) / seconds - reads),
+          writes + weight * (Math.max(0, now.written - written) / seconds - writes));
+    }
+  }
+
+  ShardStatsCollector(LocalReplicas groups) {
+    this.groups = groups;
+  }
+
+  /** Takes the settings of this node. */
+  public void configure(String ownZone, long ownReplicasMax) {
+    zone = ownZone;
+    replicasMax = ownReplicasMax;
+  }
+
+  /** Sets the thread that searches for borders, which reads all keys of a group. */
+  public void searchOn(Executor thread) {
+    searching = thread;
+  }
+
+  /** Returns what the nodes have told of the group; null if they have told nothing. */
+  @Nullable ShardStats description(Shard shard) {
+    return descriptions.get(shard.id());
+  }
+
+  /** Measures this node's load, and asks the other nodes. Call this method every second. */
+  public void look() {
+
+    Map<Long, Group> own = own();
+    rates.keySet().retainAll(own.keySet());
+    own.forEach(
+        (id, group) -> {
+          StoreStatistics now = group.store().statistics();
+          rates.merge(
+              id,
+              new Rates(System.nanoTime(), now.gets(), now.puts() + now.deletes(), 0, 0),
+              Rates::then);
+        });
+    var _ = refresh();
+  }
+
+  /**
+   * Limits the writes of each group to the room that its fullest replica has, because only the node
+   * that takes a write can refuse it. Call this method several times a second.
+   */
+  public void limitWrites() {
+    long now = System.nanoTime();
+    Map<Long, Group> own = own();
+    Map<Long, Long> bytes = new HashMap<>();
+    own.forEach((id, group) -> bytes.put(id, group.stateMachine().bytes()));
+    List<StatsResponse.Report> others = new ArrayList<>();
+    reports.forEach(
+        (node, heard) -> {
+          if (!node.equals(groups.distant().nodeId())
+              && now - heard.askedNanos < LIMITING.toNanos()) {
+            others.add(heard.report);
+          }
+        });
+    Map<Long, Long> limits = limits(others, bytes);
+    own.forEach((id, group) -> group.store().limitByPeers(limits.getOrDefault(id, Long.MAX_VALUE)));
+  }
+
+  /**
+   * Returns the memory that each group may use, so that none of the nodes exceeds its quota.
+   *
+   * @param here the present sizes of this node's groups, which are newer than the reports
+   */
+  static Map<Long, Long> limits(List<StatsResponse.Report> nodes, Map<Long, Long> here) {
+    ToLongFunction<ShardStats> size =
+        group -> Math.max(group.bytes(), here.getOrDefault(group.id(), 0L));
+    Map<Long, Long> limits = new HashMap<>();
+    for (StatsResponse.Report node : nodes) {
+      long room = node.quotaBytes() - node.groups().stream().mapToLong(size).sum();
+      for (ShardStats group : node.groups()) {
+        limits.merge(group.id(), Math.max(0, room + size.applyAsLong(group)), Math::min);
+      }
+    }
+    return limits;
+  }
+
+  /** Returns why a group has no room: its own quota, unless its nodes have less memory for it. */
+  public Refusal whyFull(long id) {
+    Shard shard = groups.map().find(id);
+    long quota = shard == null ? 0 : groups.map().quotaOf(shard);
+    if (quota == 0) {
+      return Refusal.STORE_FULL;
+    }
+    List<StatsResponse.Report> nodes = reports.values().stream().map(Received::report).toList();
+    return quota <= limits(nodes, Map.of()).getOrDefault(id, Long.MAX_VALUE)
+        ? Refusal.OVER_QUOTA
+        : Refusal.STORE_FULL;
+  }
+
+  /** Asks all nodes that answer. The future completes when their reports count. */
+  CompletableFuture<Void> refresh() {
+    long now = System.nanoTime();
+    List<CompletableFuture<?>> asked = new ArrayList<>();
+    List<Member> members = members();
+    reports.keySet().retainAll(members.stream().map(Member::id).toList());
+    for (Member node : members) {
+      if (node.answers() && !node.id().equals(groups.distant().nodeId())) {
+        asked.add(
+            groups
+                .distant()
+                .neighbours()
+                .ask(node.address(), new ShardRequest(0, new StatsRequest.Describe()), DEADLINE)
+                .thenAccept(reply -> note(node.id(), reply, now)));
+      }
+    }
+    return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
+        .thenRun(this::combine);
+  }
+
+  private void note(String node, ShardResponse reply, long askedNanos) {
+    if (reply instanceof StatsResponse.Report report) {
+      reports.merge(
+          node,
+          new Received(report, askedNanos),
+          (old, next) -> next.askedNanos - old.askedNanos < 0 ? old : next);
+    }
+  }
+
+  private synchronized void combine() {
+    long now = System.nanoTime();
+    note(groups.distant().nodeId(), report(), now);
+    Map<Long, ShardStats> all = new HashMap<>();
+    reports.forEach(
+        (node, heard) -> {
+          boolean isFresh = now - heard.askedNanos < STALE.toNanos();
+          for (ShardStats group : heard.report.groups()) {
+            all.merge(
+                group.id(),
+                isFresh ? group : group.with(null, 0, 0),
+                ShardStatsCollector::combined);
+          }
+        });
+    descriptions = all;
+  }
+
+  /** Believes the newest leader, and adds up the requests that the replicas took. */
+  static ShardStats combined(ShardStats one, ShardStats other) {
+    Comparator<ShardStats> trust =
+        Comparator.comparing((ShardStats group) -> group.leaderId() != null)
+            .thenComparingLong(ShardStats::term)
+            .thenComparing(group -> !group.members().isEmpty())
+            .thenComparingLong(ShardStats::revision);
+    ShardStats best = trust.compare(one, other) >= 0 ? one : other;
+    return best.with(best.leaderId(), one.reads() + other.reads(), one.writes() + other.writes());
+  }
+
+  /** Returns the cluster by this node's own state and the last reports of the others. */
+  public ClusterView layout() {
+    combine();
+    List<ClusterView.Node> nodes = new ArrayList<>();
+    for (Member member : members()) {
+      Received heard = reports.get(member.id());
+      NodeCondition condition = member.condition();
+      nodes.add(
+          new ClusterView.Node(
+              member.id(),
+              member.address(),
+              heard == null ? "" : heard.report.zone(),
+              member.answers(),
+              member.answers()
+                  && member.obstacle() == null
+                  && (condition == null || condition.alarms().isEmpty()),
+              heard == null ? Long.MAX_VALUE : heard.report.quotaBytes(),
+              heard == null ? Long.MAX_VALUE : heard.report.replicasMax()));
+    }
+    return new ClusterView(nodes, groups.map(), descriptions);
+  }
+
+  /**
+   * Passes on a layout that has all acknowledged changes of the table, or the reason why there is
+   * none.
+   */
+  public <T> CompletableFuture<T> withFreshLayout(
+      Function<ClusterView, CompletableFuture<T>> then, Function<Refusal, T> otherwise) {
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached ->
+                reached.refusal() != null
+                    ? CompletableFuture.completedFuture(otherwise.apply(reached.refusal()))
+                    : refresh().thenComposeAsync(_ -> then.apply(layout()), groups.waiting()));
+  }
+
+  private List<Member> members() {
+    return groups.first().replication().cluster().lastReported();
+  }
+
+  /** Asks a replica of the group for a {@link StatsResponse.SplitPoint}. */
+  public CompletableFuture<ShardResponse> half(long id, boolean byWrites, int percent) {
+    Shard shard = groups.map().find(id);
+    Group group = id == 0 ? groups.first() : groups.of(id);
+    if (group != null && (id == 0 || ShardLocator.isReady(group))) {
+      return half(group, byWrites, percent);
+    }
+    return shard == null
+        ? CompletableFuture.completedFuture(new ShardResponse.NoReplica())
+        : groups.distant().ask(shard, new StatsRequest.FindSplitKey(byWrites, percent), false);
+  }
+
+  private CompletableFuture<ShardResponse> half(Group group, boolean byWrites, int percent) {
+    return group
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenApplyAsync(
+            reached ->
+                reached.refusal() != null
+                    ? new ShardResponse.NoReplica()
+                    : SplitKeyFinder.half(
+                        group.stateMachine(), SplitKeyFinder.unbroken(groups), byWrites, percent),
+            searching);
+  }
+
+  /** Answers another node. */
+  public CompletableFuture<ShardResponse> answer(LocalShard place, StatsRequest question) {
+    return switch (question) {
+      case StatsRequest.Describe _ -> CompletableFuture.completedFuture(report());
+      case StatsRequest.FindSplitKey(boolean byWrites, int percent) ->
+          half(place.group(), byWrites, percent);
+    };
+  }
+
+  private Map<Long, Group> own() {
+    Map<Long, Group> own = new HashMap<>(Map.of(0L, groups.first()));
+    for (Shard shard : groups.map().all()) {
+      Group group = groups.of(shard.id());
+      if (group != null) {
+        own.put(shard.id(), group);
+      }
+    }
+    return own;
+  }
+
+  private StatsResponse.Report report() {
+    List<ShardStats> all = new ArrayList<>();
+    own().forEach((id, group) -> all.add(describe(id, group)));
+    long left = groups.first().store().statistics().quotaBytes(); // what the shards leave
+    long taken = all.stream().filter(group -> group.id() != 0).mapToLong(ShardStats::bytes).sum();
+    return new StatsResponse.Report(zone, Math.max(left, left + taken), replicasMax, all);
+  }
+
+  private ShardStats describe(long id, Group group) {
+    Cluster cluster = group.replication().cluster();
+    Leadership leadership = cluster.leadership();
+    Rates rate = rates.get(id);
+    return new ShardStats(
+        id,
+        ShardedStatistics.servedKeys(group),
+        group.stateMachine().bytes(),
+        group.stateMachine().view().revision(),
+        leadership.term(),
+        leadership.leaderId(),
+        id == 0 || leadership.isLeader()
+            ? cluster.lastReported().stream()
+                .filter(Member::voter)
+                .map(Member::id)
+                .sorted()
+                .toList()
+            : List.of(),
+        rate == null ? 0 : Math.round(rate.reads),
+        rate == null ? 0 : Math.round(rate.writes));
+  }
+}

@@ -1,0 +1,90 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.rpc.StatsResponse;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.state.StateMachine;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The statistics of the whole store. */
+public final class ShardedStatistics {
+  private ShardedStatistics() {}
+
+  /** Adds up what the groups count. The revision, the index and the hash are the first group's. */
+  public static StoreStatistics of(LocalReplicas groups) {
+    StoreStatistics sum = groups.first().store().statistics();
+    if (!groups.map().live().isEmpty()) {
+      sum = sum.withMoreKeys(servedKeys(groups.first()) - sum.keyCount());
+    }
+    for (Shard shard : groups.map().live()) {
+      Group group = groups.of(shard.id());
+      StatsResponse.ShardStats distant =
+          group == null ? groups.distant().survey().description(shard) : null;
+      if (distant != null) {
+        sum = sum.withMoreKeys(distant.keys());
+      }
+      if (group != null) {
+        StoreStatistics more = group.store().statistics();
+
+        sum =
+            new StoreStatistics(
+                sum.gets() + more.gets(),
+                sum.puts() + more.puts(),
+                sum.deletes() + more.deletes(),
+                sum.keyCount() + servedKeys(group),
+                sum.memoryBytes() + more.memoryBytes(),
+                sum.quotaBytes() + more.memoryBytes(), // what these use was taken from it
+                sum.revision(),
+                sum.appliedIndex(),
+                sum.stateHash(),
+                sum.cache());
+      }
+    }
+    return sum;
+  }
+
+  /** Returns the memory that a shard uses. The figure of another node is a second or two old. */
+  public static long memoryBytes(LocalReplicas groups, Shard shard) {
+    Group group = groups.of(shard.id());
+    if (group != null) {
+      return group.stateMachine().bytes() + group.stateMachine().requestBytes();
+    }
+    StatsResponse.ShardStats distant = groups.distant().survey().description(shard);
+    return distant == null ? 0 : distant.bytes();
+  }
+
+  /**
+   * Counts a group's keys without the copies that it has during a move and for some seconds after.
+   */
+  public static long servedKeys(Group group) {
+    StateMachine state = group.stateMachine();
+    long revision = state.view().revision();
+    return state.territory().held().parts().stream()
+        .mapToLong(range -> state.counter().count(range, revision))
+        .sum();
+  }
+
+  /**
+   * Counts the writes that this node had no memory for. A shard with a quota of its own says
+   * nothing about the node.
+   */
+  public static long refusedForRoom(LocalReplicas groups) {
+    Set<KeyRange> limited =
+        groups.map().together().stream()
+            .filter(kept -> kept.quotaBytes() > 0)
+            .map(ShardEntry.NoSplitRange::range)
+            .collect(Collectors.toSet());
+    long refused = groups.first().store().refusedForRoom();
+    for (Shard shard : groups.map().all()) {
+      Group group = groups.of(shard.id());
+      if (group != null && !limited.contains(shard.range())) {
+        refused += group.store().refusedForRoom();
+      }
+    }
+    return refused;
+  }
+}

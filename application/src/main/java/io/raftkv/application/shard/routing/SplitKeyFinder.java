@@ -1,0 +1,176 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.shard.rpc.StatsResponse;
+import io.raftkv.domain.access.User;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.state.StateMachine;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the key at which a group is best split. It reads all keys twice, so it needs a thread that
+ * may block.
+ */
+public final class SplitKeyFinder {
+  /** The number of revisions whose writes count as recent. */
+  private static final long RECENT = 10_000;
+
+  /** The approximate memory of a key besides its name and value. */
+  private static final int OVERHEAD_BYTES = 100;
+
+  private final StateMachine state;
+  private final long revision;
+  private final boolean byWrites;
+  private final PriorityQueue<KeyRange> unbroken =
+      new PriorityQueue<>(Comparator.comparing(SplitKeyFinder::start));
+  private long weight; // of the keys that the current scan has passed
+  private @Nullable Key previous;
+  private @Nullable Key best;
+  private long belowBest;
+
+  private SplitKeyFinder(StateMachine state, List<KeyRange> unbroken, boolean byWrites) {
+    this.state = state;
+    this.revision = state.view().revision();
+    this.byWrites = byWrites;
+    this.unbroken.addAll(unbroken);
+  }
+
+  /**
+   * Returns the ranges that no border may cut: keys that are kept together, and the roots of users.
+   */
+  public static List<KeyRange> unbroken(LocalReplicas groups) {
+    List<KeyRange> all = new ArrayList<>();
+    groups.map().together().forEach(kept -> all.add(kept.range()));
+    for (User user : groups.first().stateMachine().directory().users()) {
+      Key root = user.scope().root();
+      if (root != null) {
+        all.add(KeyRange.prefix(root.toByteArray()));
+      }
+    }
+    return all;
+  }
+
+  /**
+   * Returns the upper half of a group, or another percentage. The first group has several ranges
+   * between the shards; the half then comes from the heaviest, or is all of it.
+   */
+  static StatsResponse.SplitPoint half(
+      StateMachine state, List<KeyRange> unbroken, boolean byWrites, int percent) {
+    return new SplitKeyFinder(state, unbroken, byWrites).find(percent);
+  }
+
+  private StatsResponse.SplitPoint find(int percent) {
+    KeyRange heaviest = KeyRange.ALL;
+    long most = 0;
+    long total = 0;
+    for (KeyRange part : state.territory().held().parts()) {
+      scan(part, this::weigh);
+      total += weight;
+      if (weight > most) {
+        heaviest = part;
+        most = weight;
+      }
+    }
+    long wanted = most - total * percent / 100;
+    if (most > 0) {
+      scan(heaviest, entry -> consider(entry, wanted));
+    }
+    if (most < total && (best == null || Math.abs(wanted) < Math.abs(belowBest - wanted))) {
+      return new StatsResponse.SplitPoint(heaviest, (int) (100 * most / total));
+    }
+    return best == null
+        ? new StatsResponse.SplitPoint(null, 0)
+        : new StatsResponse.SplitPoint(
+            heaviest.from(best, true), Math.clamp(100 * (most - belowBest) / total, 0, 100));
+  }
+
+  /**
+   * Reads the newest versions, because a busy group may drop those of any one revision meanwhile.
+   */
+  private void scan(KeyRange range, Predicate<KeyEntry> visitor) {
+    weight = 0;
+    state.keySpace().scan(range, Long.MAX_VALUE, false, visitor);
+  }
+
+  /**
+   * Adds the key's weight. A key named NAME/LEASE waits for a lock, whose queue needs the revisions
+   * of one group.
+   */
+  private boolean weigh(KeyEntry entry) {
+    weight += weightOf(entry);
+    long lease = entry.versioned().lease();
+    if (lease != Command.NO_LEASE && entry.key().utf8().endsWith("/" + Long.toHexString(lease))) {
+      unbroken.add(
+          KeyRange.prefix(
+              Arrays.copyOf(
+                  entry.key().toByteArray(),
+                  entry.key().size() - Long.toHexString(lease).length())));
+    }
+    return true;
+  }
+
+  private long weightOf(KeyEntry entry) {
+    VersionedValue now = entry.versioned();
+    if (!byWrites) {
+      return (long) OVERHEAD_BYTES + entry.key().size() + now.value().size();
+    }
+    if (now.modRevision() <= revision - RECENT) {
+      return 0;
+    }
+    VersionedValue then = now.at(revision - RECENT);
+    return Math.clamp(now.version() - (then == null ? 0 : then.version()), 1, RECENT);
+  }
+
+  /** Tries a border below the key, and returns whether a later one can be better. */
+  private boolean consider(KeyEntry entry, long wanted) {
+    if (previous != null) {
+      Key border = between(previous, entry.key());
+      if (cuts(border)) {
+        border = entry.key();
+      }
+      if (!cuts(border)
+          && (best == null || Math.abs(weight - wanted) < Math.abs(belowBest - wanted))) {
+        best = border;
+        belowBest = weight;
+      }
+    }
+    previous = entry.key();
+    boolean goesOn = best == null || weight - wanted < Math.abs(belowBest - wanted);
+    weight += weightOf(entry);
+    return goesOn;
+  }
+
+  /** Returns whether the border lies inside an unbroken range. The borders must ascend. */
+  private boolean cuts(Key border) {
+    while (!unbroken.isEmpty() && !unbroken.element().reachesUpTo(border)) {
+      unbroken.remove();
+    }
+    return !unbroken.isEmpty() && start(unbroken.element()).compareTo(border) < 0;
+  }
+
+  private static Key start(KeyRange range) {
+    return range.from() == null ? Key.wrap(new byte[1]) : range.from();
+  }
+
+  /**
+   * Returns the shortest beginning of the upper key that is above the lower one, in whole UTF-8
+   * characters.
+   */
+  private static Key between(Key lower, Key upper) {
+    byte[] bytes = upper.toByteArray();
+    int length = lower.sharedPrefixLength(upper) + 1;
+    while (length < bytes.length && (bytes[length] & 0xC0) == 0x80) {
+      length++;
+    }
+    return Key.wrap(Arrays.copyOf(bytes, length));
+  }
+}

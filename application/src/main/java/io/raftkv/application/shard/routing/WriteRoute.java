@@ -1,0 +1,141 @@
+package io.raftkv.application.shard.routing;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.shard.rpc.RequestContext;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.dedup.DedupRules;
+import io.raftkv.domain.dedup.RequestLimits;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.ShardMap;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups that a write concerns.
+ *
+ * @param holders the groups that serve its keys, with their part of them, in the order of the keys
+ * @param former the groups that had some of the keys lately, with the attempt in which they gave
+ *     them away
+ * @param nextAttempt the first attempt to move keys that the table did not know. If a holder has
+ *     taken part in it, former groups may be missing
+ * @param refusal the reason why the groups are unknown; null if they are known
+ */
+public record WriteRoute(
+    Map<Long, List<KeyRange>> holders,
+    Map<Long, Long> former,
+    long nextAttempt,
+    @Nullable Refusal refusal) {
+  /** An attempt that no replica has come to, so that it has to catch up before it answers. */
+  public static final long LATEST = Long.MAX_VALUE;
+
+  private static final ShardResponse.StoredOutcome UNKNOWN =
+      new ShardResponse.StoredOutcome(null, null);
+
+  /** Finds the groups. While keys move, only their source knows whether it still serves them. */
+  public static CompletableFuture<WriteRoute> of(List<KeyRange> ranges, LocalReplicas groups) {
+    long nextAttempt = nextAttempt(groups);
+    ShardMap map = groups.map();
+    Map<Long, Long> former = new HashMap<>();
+    for (ShardEntry.CompletedTransfer move : recent(map, groups)) {
+      if (ranges.stream().anyMatch(range -> !range.and(move.range()).isEmpty())) {
+        former.merge(move.source(), move.attempt(), Math::max);
+      }
+    }
+    CompletableFuture<WriteRoute> route =
+        CompletableFuture.completedFuture(
+            new WriteRoute(new LinkedHashMap<>(), former, nextAttempt, null));
+    for (ShardSpan part : ShardSpan.byShard(ranges, map)) {
+      Shard shard = part.shard();
+      route =
+          shard != null && shard.isMoving()
+              ? route.thenCombine(
+                  ShardLocator.byId(shard.source(), groups).holds(shard.range()),
+                  (known, holds) -> known.withMoving(shard, part, holds))
+              : route.thenApply(known -> known.with(part.group(), part));
+    }
+    return route;
+  }
+
+  /** Returns the first attempt that the table does not know. Read it before the table. */
+  public static long nextAttempt(LocalReplicas groups) {
+    return groups.first().stateMachine().territory().nextAttempt();
+  }
+
+  /** Returns the moves since which clients may still repeat their writes. */
+  private static List<ShardEntry.CompletedTransfer> recent(ShardMap map, LocalReplicas groups) {
+    long since =
+        groups.first().replication().clock().millis() - RequestLimits.STANDARD.idleMillis();
+    return map.handovers().stream()
+        .filter(
+            move ->
+                move.atMillis() > since && (move.source() == 0 || map.find(move.source()) != null))
+        .toList();
+  }
+
+  private WriteRoute with(long group, ShardSpan part) {
+    holders.computeIfAbsent(group, _ -> new ArrayList<>()).addAll(part.ranges());
+    return this;
+  }
+
+  private WriteRoute withMoving(Shard shard, ShardSpan part, ShardResponse.Ownership source) {
+    if (source.refusal() != null) {
+      return new WriteRoute(holders, former, nextAttempt, source.refusal());
+    }
+    if (!source.all()) {
+      former.put(shard.source(), LATEST);
+    }
+    return with(source.all() ? shard.source() : shard.target(), part);
+  }
+
+  /**
+   * Asks whether a group has applied the request before. A sole holder is not asked, because it
+   * looks for itself when it gets the request.
+   */
+  public CompletableFuture<ShardResponse.StoredOutcome> recall(
+      LocalReplicas groups, RequestContext sender, @Nullable RequestId id) {
+    if (id == null) {
+      return CompletableFuture.completedFuture(UNKNOWN);
+    }
+    Map<Long, Long> asked = new HashMap<>(former);
+    if (holders.size() == 1) {
+      asked.keySet().removeAll(holders.keySet());
+    } else {
+      holders.keySet().forEach(group -> asked.put(group, LATEST));
+    }
+    return ask(asked, groups, sender, id);
+  }
+
+  /** Asks these groups, each of which has to know the attempt that is given for it. */
+  public static CompletableFuture<ShardResponse.StoredOutcome> ask(
+      Map<Long, Long> asked, LocalReplicas groups, RequestContext sender, RequestId id) {
+    CompletableFuture<ShardResponse.StoredOutcome> known =
+        CompletableFuture.completedFuture(UNKNOWN);
+    String client = DedupRules.clientOf(sender.authority(), id);
+    for (Map.Entry<Long, Long> group : asked.entrySet()) {
+      known =
+          known.thenCombine(
+              ShardLocator.byId(group.getKey(), groups)
+                  .recall(new ShardRequest.LookupOutcome(client, id.sequence(), group.getValue())),
+              (one, other) -> worth(one) >= worth(other) ? one : other);
+    }
+    return known;
+  }
+
+  /** Ranks answers: one group that knows the outcome settles the question. */
+  private static int worth(ShardResponse.StoredOutcome answer) {
+    if (answer.outcome() != null) {
+      return answer.outcome() instanceof Outcome.RequestForgotten ? 1 : 3;
+    }
+    return answer.refusal() == null ? 0 : 2;
+  }
+}

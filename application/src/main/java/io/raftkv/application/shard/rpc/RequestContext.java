@@ -1,0 +1,23 @@
+package io.raftkv.application.shard.rpc;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.domain.access.AuthContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The caller of a request, as far as a group has to know it. The caller was admitted before.
+ *
+ * @param authority what the caller's writes carry; null if the server requires no credentials
+ * @param directoryRevision the revision of the directory by which the caller was judged
+ */
+public record RequestContext(
+    @Nullable AuthContext authority, long directoryRevision, RequestTrace trace) {
+  /** Returns what the groups know of the caller. */
+  public static RequestContext of(Caller caller) {
+    return new RequestContext(
+        caller instanceof Caller.Known known ? known.authority() : null,
+        caller.directoryRevision(),
+        caller.origin().trace());
+  }
+}

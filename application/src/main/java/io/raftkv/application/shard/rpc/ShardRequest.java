@@ -1,0 +1,86 @@
+package io.raftkv.application.shard.rpc;
+
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.TransferredKey;
+import java.util.List;
+
+/**
+ * A question about the group of a shard, to a node that has a replica of it.
+ *
+ * @param shard the id of the shard
+ */
+public record ShardRequest(long shard, Body question) {
+  /** A question. */
+  public sealed interface Body
+      permits Execute,
+          LookupOutcome,
+          CheckOwnership,
+          ListLeaseKeys,
+          EndCopy,
+          Propose,
+          PrepareAndRead,
+          SyncAuthState,
+          ImageRequest,
+          FeedRequest,
+          StatsRequest {}
+
+  /**
+   * Asks to do the call at the group, as one of its own clients.
+   *
+   * @param nextAttempt the first attempt to move keys that the sender's table does not know. A
+   *     group that has taken part in it refuses a write with an id. 0 if the sender does not tell
+   */
+  public record Execute(RequestContext sender, KvRequest<?> call, long nextAttempt)
+      implements Body {
+    /** Creates a request that does not depend on the sender's table. */
+    public Execute(RequestContext sender, KvRequest<?> call) {
+      this(sender, call, 0);
+    }
+  }
+
+  /**
+   * Asks for the outcome of a client's request.
+   *
+   * @param attempt the move after which the group could no longer apply the request. A replica that
+   *     has not come so far catches up first
+   */
+  public record LookupOutcome(String client, long sequence, long attempt) implements Body {}
+
+  /** Asks whether the group serves the keys. */
+  public record CheckOwnership(KeyRange keys) implements Body {}
+
+  /**
+   * Asks for keys that are attached to a lease.
+   *
+   * @param lease the id of the lease; 0 for all leases
+   */
+  public record ListLeaseKeys(long lease, KeyRanges within, int keysAtMost) implements Body {}
+
+  /** Asks to end the copy of a lease that has ended. */
+  public record EndCopy(TransferredKey.LeaseCopy lease) implements Body {}
+
+  /**
+   * Asks to bring the group's directory up to this revision of the first group's. The reply is
+   * {@code Ownership}, and says whether the group has reached the revision.
+   */
+  public record SyncAuthState(long revision) implements Body {}
+
+  /** Asks to apply a command of the store itself. */
+  public record Propose(Command.Internal command) implements Body {}
+
+  /**
+   * Asks to claim keys for a transaction, and to send them.
+   *
+   * @param leases the leases of which the group needs copies for the transaction
+   */
+  public record PrepareAndRead(TwoPhaseCommand.Prepare take, List<Long> leases) implements Body {
+    /** Keeps its own copy of the list. */
+    public PrepareAndRead {
+      leases = List.copyOf(leases);
+    }
+  }
+}

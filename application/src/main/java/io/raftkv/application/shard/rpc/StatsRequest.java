@@ -1,0 +1,15 @@
+package io.raftkv.application.shard.rpc;
+
+/** A question about the size and the state of a group. */
+public sealed interface StatsRequest extends ShardRequest.Body {
+  /** Asks a node about itself and all its groups. */
+  record Describe() implements StatsRequest {}
+
+  /**
+   * Asks for the range that would take half of the group to a new shard.
+   *
+   * @param byWrites whether to halve the recent writes instead of the memory
+   * @param percent the part to take: 50, or less if the nodes have no room for a copy of so much
+   */
+  record FindSplitKey(boolean byWrites, int percent) implements StatsRequest {}
+}

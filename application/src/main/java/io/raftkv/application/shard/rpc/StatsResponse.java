@@ -1,0 +1,66 @@
+package io.raftkv.application.shard.rpc;
+
+import io.raftkv.domain.key.KeyRange;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The answer to a {@link StatsRequest}. */
+public sealed interface StatsResponse extends ShardResponse {
+  /**
+   * Describes a node.
+   *
+   * @param zone empty if the node names none
+   * @param quotaBytes the memory that all its groups together may use
+   * @param replicasMax the number of replicas that its heap allows
+   */
+  record Report(String zone, long quotaBytes, long replicasMax, List<ShardStats> groups)
+      implements StatsResponse {
+    /** Keeps its own copy of the list. */
+    public Report {
+      groups = List.copyOf(groups);
+    }
+  }
+
+  /**
+   * The range for a new shard.
+   *
+   * @param range null if the group cannot be split
+   * @param percent the range's part of the group's memory or writes
+   */
+  record SplitPoint(@Nullable KeyRange range, int percent) implements StatsResponse {}
+
+  /**
+   * Describes a group.
+   *
+   * @param keys the keys that the group serves, without copies of those that move
+   * @param leaderId the node that leads it; null while there is none
+   * @param members the nodes that vote, in ascending order
+   * @param reads the keys read in a second
+   * @param writes the keys written in a second
+   */
+  record ShardStats(
+      long id,
+      long keys,
+      long bytes,
+      long revision,
+      long term,
+      @Nullable String leaderId,
+      List<String> members,
+      long reads,
+      long writes) {
+    /** Keeps its own copy of the list. */
+    public ShardStats {
+      members = List.copyOf(members);
+    }
+
+    /** Returns the keys read and written in a second. */
+    public long load() {
+      return reads + writes;
+    }
+
+    /** Returns the same group with another leader and load. */
+    public ShardStats with(@Nullable String leader, long allReads, long allWrites) {
+      return new ShardStats(id, keys, bytes, revision, term, leader, members, allReads, allWrites);
+    }
+  }
+}

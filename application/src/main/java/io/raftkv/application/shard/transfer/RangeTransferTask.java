@@ -1,0 +1,314 @@
+package io.raftkv.application.shard.transfer;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.routing.LeaseCopies;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.routing.ShardHandle;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.ChangeHistory;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.KeySpace;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.ownership.ShardOwnership;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardCommand;
+import io.raftkv.domain.shard.TransferredKey;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to move the keys of a range from one group to another, while clients read and write
+ * them. No group serves the keys between their release by the one and their start at the other,
+ * which takes some milliseconds. Blocks, so it needs a thread of its own.
+ */
+final class RangeTransferTask {
+  /** The greatest number of keys in one step. */
+  static final int KEYS_PER_STEP = 500;
+
+  /** The greatest size of a step with several keys. A larger key gets a step of its own. */
+  private static final long BYTES_PER_STEP = 128L << 10;
+
+  /** The size of the parts of a value that no entry holds. Every group takes entries of 1 MiB. */
+  private static final int PART_BYTES = 512 << 10;
+
+  /** The number of revisions that may be missing when the source releases the keys. */
+  private static final long NEARLY_THERE = 200;
+
+  /** The number of times to catch up. Under heavy load the target never comes that near. */
+  private static final int ROUNDS_MAX = 10;
+
+  private final Group from;
+  private final LocalShard source;
+  private final ShardHandle to;
+  private final Shard shard;
+  private final KeyRange range;
+  private final TransferEpoch attempt;
+  private long copied; // the revision of the source up to which the target has all changes
+
+  /** Says that the attempt cannot go on, and why. */
+  static final class Stopped extends Exception {
+    private static final long serialVersionUID = 1;
+
+    Stopped(String why) {
+      super(why);
+    }
+  }
+
+  RangeTransferTask(LocalShard from, ShardHandle to, Shard shard, TransferEpoch attempt) {
+    this.from = from.group();
+    this.source = from;
+    this.to = to;
+    this.shard = shard;
+    this.range = shard.range();
+    this.attempt = attempt;
+  }
+
+  void run() throws Stopped, InterruptedException {
+    if (targetHasAll()) {
+      var _ = release(); // so that the source knows the last attempt
+      return;
+    }
+    prepare(new ShardCommand.KeepExpired(), ShardOwnership::keepsLapsed);
+    prepare(new ShardCommand.RequireFences(), ShardOwnership::requiresFences);
+    awaitApplied(from); // its history does not show how the keys once came to it
+    copy();
+    for (int round = 0;
+        round < ROUNDS_MAX && from.stateMachine().view().revision() - copied > NEARLY_THERE;
+        round++) {
+      follow(from.stateMachine().view().revision());
+    }
+    Outcome.ShardCommandApplied release = release();
+    while (release.hasMore()) { // transactions over several shards still have keys
+      awaitClaims();
+      release = release();
+    }
+    long released = release.number();
+    awaitApplied(from);
+    follow(Math.max(released, from.stateMachine().view().revision()));
+    var _ =
+        attempt.submit(to, number -> new ShardCommand.Acquire(number, shard.move(), range, copied));
+  }
+
+  /**
+   * Takes a step in both groups before the keys move. While a node is too old for the step, the
+   * move goes on without. The first group is asked first, since it knows the versions of all nodes.
+   */
+  private void prepare(ShardCommand step, Predicate<ShardOwnership> isTaken) throws Stopped {
+    for (ShardHandle place : List.of(LocalShard.first(source.groups()), source, to)) {
+      if (place instanceof LocalShard here
+          && isTaken.test(here.group().stateMachine().territory())) {
+        continue;
+      }
+      WriteReply reply = place.submit(new Command.ShardOp(step)).join();
+      if (reply.equals(new WriteReply.Refused(Refusal.UPGRADING))) {
+        return;
+      }
+      if (!(reply instanceof WriteReply.Applied)) {
+        throw new Stopped("shard " + place.id() + " takes no writes");
+      }
+    }
+  }
+
+  private Outcome.ShardCommandApplied release() throws Stopped, InterruptedException {
+    return attempt.submit(source, number -> new ShardCommand.Release(number, shard.move(), range));
+  }
+
+  /**
+   * Waits for the transactions that have keys of the range now. One of them may wait long for a
+   * shard without a quorum, and each further release would pause all transactions of the source.
+   */
+  private void awaitClaims() throws Stopped, InterruptedException {
+    List<UUID> open = claims();
+    do {
+      attempt.pause();
+      follow(from.stateMachine().view().revision());
+    } while (!Collections.disjoint(open, claims()));
+  }
+
+  private List<UUID> claims() {
+    return from.stateMachine().territory().claims().touching(range);
+  }
+
+  /**
+   * Prepares the target, and returns whether it serves the keys already, since an earlier attempt
+   * got that far. A new group serves nothing from its first step on.
+   */
+  private boolean targetHasAll() throws Stopped, InterruptedException {
+    ShardResponse.Ownership target = to.holds(range).join();
+    if (target.refusal() != null) {
+      throw new Stopped("shard " + to.id() + " does not answer; start its nodes");
+    }
+    if (!target.all()) {
+      discard(to, range, attempt);
+    }
+    return target.all();
+  }
+
+  /** Waits until this node knows all changes that were made before. */
+  private void awaitApplied(Group group) throws Stopped, InterruptedException {
+    while (group.readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal() != null) {
+      attempt.pause();
+    }
+  }
+
+  /** Copies all keys, each as it is when its turn comes, and what has changed meanwhile. */
+  private void copy() throws Stopped, InterruptedException {
+    copied = from.stateMachine().view().revision();
+    KeyRange left = range;
+    while (!left.isEmpty()) {
+      attempt.check();
+      AppliedState view = from.stateMachine().view();
+      KeySpace keySpace = from.stateMachine().keySpace();
+      List<KeyEntry> page = new ArrayList<>();
+      long[] bytes = new long[1];
+      keySpace.scan(
+          left,
+          view.revision(),
+          false,
+          entry -> {
+            page.add(entry);
+            bytes[0] += entry.key().size() + entry.versioned().value().size();
+            return page.size() < KEYS_PER_STEP && bytes[0] < BYTES_PER_STEP;
+          });
+      if (keySpace.floor() > view.revision()) {
+        continue; // versions were dropped during the scan
+      }
+      if (page.isEmpty()) {
+        return;
+      }
+      adopt(
+          page.stream().map(entry -> arrival(entry.key(), entry.versioned())).toList(),
+          view.revision());
+      follow(view.revision());
+      left = left.from(page.getLast().key(), false);
+    }
+  }
+
+  private static TransferredKey arrival(Key key, VersionedValue versioned) {
+    return new TransferredKey(key, versioned.isTombstone() ? null : versioned.content());
+  }
+
+  /** Repeats the changes up to this revision at the target. */
+  private void follow(long upTo) throws Stopped, InterruptedException {
+    Map<Key, TransferredKey> changed = new LinkedHashMap<>();
+    while (copied < upTo) {
+      ChangeHistory history = from.stateMachine().history();
+      long next = history.afterLeap(copied + 1);
+      if (next > upTo) {
+        copied = upTo;
+        break;
+      }
+      @Nullable Changes changes = history.at(next);
+      if (changes == null) {
+        throw new Stopped("the history since revision " + copied + " is gone");
+      }
+      for (KeyChange change : changes.changes()) {
+        if (range.contains(change.key())) {
+          changed.put(change.key(), arrival(change.key(), change.now()));
+        }
+      }
+      copied = changes.revision();
+      if (changed.size() >= KEYS_PER_STEP) {
+        adopt(List.copyOf(changed.values()), copied);
+        changed.clear();
+      }
+    }
+    adopt(List.copyOf(changed.values()), copied);
+  }
+
+  /** Sends the keys in steps of limited size. */
+  private void adopt(List<TransferredKey> arrivals, long revision)
+      throws Stopped, InterruptedException {
+    List<TransferredKey> step = new ArrayList<>();
+    long bytes = 0;
+    for (TransferredKey arrival : arrivals) {
+      if (step.size() == KEYS_PER_STEP
+          || (!step.isEmpty() && bytes + arrival.approximateBytes() > BYTES_PER_STEP)) {
+        send(step, revision);
+        step.clear();
+        bytes = 0;
+      }
+      step.add(arrival);
+      bytes += arrival.approximateBytes();
+    }
+    if (!step.isEmpty()) {
+      send(step, revision);
+    }
+  }
+
+  private void send(List<TransferredKey> arrivals, long revision)
+      throws Stopped, InterruptedException {
+    List<TransferredKey.LeaseCopy> leases = new ArrayList<>();
+    for (TransferredKey arrival : arrivals) {
+      TransferredKey.Content content = arrival.content();
+      Lease lease = content == null ? null : from.stateMachine().leases().get(content.lease());
+      if (lease != null && to.id() != 0) { // the first group has all leases that exist
+        leases.add(LeaseCopies.copyOf(lease));
+      }
+    }
+    if (!leases.isEmpty()) {
+      List<Long> ids = leases.stream().map(TransferredKey.LeaseCopy::id).distinct().toList();
+      var _ =
+          attempt.submit(
+              LocalShard.first(source.groups()),
+              _ -> new ShardCommand.RegisterLeases(to.id(), ids));
+    }
+    List<TransferredKey.LeaseCopy> copies = leases.stream().distinct().toList();
+    if (attempt.offer(to, number -> new ShardCommand.Ingest(number, copies, arrivals, revision))
+        == null) {
+      for (TransferredKey arrival : arrivals) {
+        sendInParts(arrival, copies, revision);
+      }
+    }
+  }
+
+  /** Sends a key that fits into no entry of the target's log. Nobody reads it there meanwhile. */
+  private void sendInParts(
+      TransferredKey arrival, List<TransferredKey.LeaseCopy> leases, long revision)
+      throws Stopped, InterruptedException {
+    Key key = arrival.key();
+    TransferredKey.Content content = arrival.content();
+    List<TransferredKey> empty =
+        List.of(new TransferredKey(key, content == null ? null : content.with(Value.EMPTY)));
+    var _ = attempt.submit(to, number -> new ShardCommand.Ingest(number, leases, empty, revision));
+    ByteBuffer rest = (content == null ? Value.EMPTY : content.value()).asReadOnlyBuffer();
+    while (rest.hasRemaining()) {
+      int offset = rest.position();
+      byte[] part = new byte[Math.min(PART_BYTES, rest.remaining())];
+      rest.get(part);
+      var _ =
+          attempt.submit(
+              to, number -> new ShardCommand.Append(number, key, offset, Value.wrap(part)));
+    }
+  }
+
+  /** Deletes what the group has of the range although it does not serve it. */
+  static void discard(ShardHandle group, KeyRange range, TransferEpoch attempt)
+      throws Stopped, InterruptedException {
+    while (attempt
+        .submit(group, number -> new ShardCommand.Discard(number, range, KEYS_PER_STEP))
+        .hasMore()) {
+      TransferEpoch.rest(Duration.ofMillis(1)); // other writes of the group come first
+    }
+  }
+}

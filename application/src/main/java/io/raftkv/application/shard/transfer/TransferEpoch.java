@@ -1,0 +1,128 @@
+package io.raftkv.application.shard.transfer;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.shard.routing.ShardHandle;
+import io.raftkv.application.shard.transfer.RangeTransferTask.Stopped;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.shard.ShardCommand;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The number under which a node takes the steps of a move. Blocks; for one thread.
+ *
+ * <p>A group refuses steps with a lower number than the highest that it knows. So the attempt gets
+ * a higher number if another move of the same group has overtaken it. It also does after a step
+ * that copies keys with an unknown outcome, which must not arrive after the steps that follow it.
+ */
+final class TransferEpoch {
+  private static final Duration PAUSE = Duration.ofMillis(10);
+
+  /** The number of refusals of one step after which other moves are no likely cause. */
+  private static final int REFUSALS_MAX = 20;
+
+  private final @Nullable ShardHandle table;
+  private final long shard;
+  private final BooleanSupplier mayGoOn;
+  private final Runnable progress;
+  private long number;
+
+  /**
+   * Creates the attempt to move the keys of a shard.
+   *
+   * @param table the first group; null if the attempt keeps its number
+   * @param mayGoOn whether this node is still the one that moves the keys
+   * @param progress is called after each step
+   */
+  TransferEpoch(
+      @Nullable ShardHandle table,
+      long shard,
+      long number,
+      BooleanSupplier mayGoOn,
+      Runnable progress) {
+    this.table = table;
+    this.shard = shard;
+    this.number = number;
+    this.mayGoOn = mayGoOn;
+    this.progress = progress;
+  }
+
+  /** Returns an attempt that keeps its number, and stops at the first step that is refused. */
+  static TransferEpoch fixed(long number, BooleanSupplier mayGoOn) {
+    return new TransferEpoch(null, 0, number, mayGoOn, () -> {});
+  }
+
+  /** Submits the step for the present number until it is done. All steps can be repeated. */
+  Outcome.ShardCommandApplied submit(ShardHandle group, LongFunction<ShardCommand> step)
+      throws Stopped, InterruptedException {
+    Outcome.ShardCommandApplied done = offer(group, step);
+    if (done == null) {
+      throw new Stopped("a step is too large for the log");
+    }
+    return done;
+  }
+
+  /** Works as {@link #submit}, but returns null if the step is too large for the group's log. */
+  Outcome.@Nullable ShardCommandApplied offer(ShardHandle group, LongFunction<ShardCommand> step)
+      throws Stopped, InterruptedException {
+    int refusals = 0;
+    while (true) {
+      ShardCommand next = step.apply(number);
+      switch (group.submit(new Command.ShardOp(next)).join()) {
+        case WriteReply.Applied(Outcome.ShardCommandApplied done) -> {
+          progress.run();
+          return done;
+        }
+        case WriteReply.Applied(Outcome other) -> {
+          if (++refusals > REFUSALS_MAX || !renumber()) {
+            throw new Stopped("a step was refused: " + other.getClass().getSimpleName());
+          }
+        }
+        case WriteReply.Refused(Refusal why) when why == Refusal.TOO_LARGE -> {
+          return null;
+        }
+        case WriteReply.Refused(Refusal why) when why == Refusal.UPGRADING ->
+            throw new Stopped("some nodes are too old for a step; upgrade all, or cancel the move");
+        case WriteReply.Unknown(String reason) -> {
+          pause();
+          if (table != null && next.canUndoLaterSteps() && !renumber()) {
+            throw new Stopped("the outcome of a step is unknown: " + reason);
+          }
+        }
+        case WriteReply.Refused _, WriteReply.Denied _ -> pause();
+      }
+    }
+  }
+
+  /** Takes a higher number, and returns whether that was possible. */
+  private boolean renumber() {
+    if (table != null
+        && table.submit(new Command.ShardOp(new ShardCommand.Renumber(shard, number))).join()
+            instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {
+      number = done.number();
+      return true;
+    }
+    return false;
+  }
+
+  /** Waits for a moment, and stops if the attempt must not go on. */
+  void pause() throws Stopped, InterruptedException {
+    rest(PAUSE);
+    check();
+  }
+
+  /** Stops if the attempt must not go on. */
+  void check() throws Stopped {
+    if (!mayGoOn.getAsBoolean()) {
+      throw new Stopped("another node goes on, or the move was changed or cancelled");
+    }
+  }
+
+  static void rest(Duration time) throws InterruptedException {
+    Thread.sleep(time);
+  }
+}

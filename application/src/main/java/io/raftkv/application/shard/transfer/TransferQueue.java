@@ -1,0 +1,65 @@
+package io.raftkv.application.shard.transfer;
+
+import io.raftkv.domain.shard.Shard;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Lets the moves of this node take turns in each group, so that few keys are in memory twice. A
+ * move that makes no progress loses its turn. Thread-safe.
+ */
+final class TransferQueue {
+  private final long idleNanos;
+  private final ReentrantLock lock = new ReentrantLock();
+  private final Condition freed = lock.newCondition();
+  private final Map<Long, Ticket> turns = new HashMap<>(); // by group; guarded by lock
+
+  private record Ticket(long shard, long endNanos) {}
+
+  /** Creates turns that end after this time without progress. */
+  TransferQueue(Duration idle) {
+    this.idleNanos = idle.toNanos();
+  }
+
+  /** Waits until no other move of the shard's partner makes progress, and takes the turn. */
+  void take(Shard shard) throws InterruptedException {
+    lock.lock();
+    try {
+      for (long left = nanosLeft(shard); left > 0; left = nanosLeft(shard)) {
+        var _ = freed.awaitNanos(left);
+      }
+      extend(shard);
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private long nanosLeft(Shard shard) {
+    Ticket turn = turns.get(shard.partner());
+    return turn == null ? 0 : turn.endNanos() - System.nanoTime();
+  }
+
+  /** Notes that the move has made progress. */
+  void extend(Shard shard) {
+    lock.lock();
+    try {
+      turns.put(shard.partner(), new Ticket(shard.id(), System.nanoTime() + idleNanos));
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Ends the turn of the move, if it has it. */
+  void end(Shard shard) {
+    lock.lock();
+    try {
+      turns.values().removeIf(turn -> turn.shard() == shard.id());
+      freed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+}

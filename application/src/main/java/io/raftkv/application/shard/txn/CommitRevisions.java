@@ -1,0 +1,93 @@
+package io.raftkv.application.shard.txn;
+
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.Transaction;
+import io.raftkv.application.api.kv.TxnReply;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.state.DryRun;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * Replaces the revision of a rehearsal in a reply by the revisions at which the groups have
+ * written.
+ *
+ * @param home the revision of the reply as a whole
+ * @param ofKey the revision at which the group of a key has written
+ */
+record CommitRevisions(DryRun rehearsal, long home, ToLongFunction<Key> ofKey) {
+  <R> R reply(KvRequest.Write<R> call) {
+    Outcome outcome = rehearsal.outcome();
+    return switch (call) {
+      case KvRequest.Txn txn ->
+          call.replyOf(txn, in(KvRequests.reply(txn, outcome, rehearsal), txn.transaction()));
+      case KvRequest.OrderedTxn txn ->
+          call.replyOf(txn, in(KvRequests.reply(txn, outcome, rehearsal)));
+      case KvRequest.PlainWrite _, KvRequest.DeleteRange _ ->
+          KvRequests.reply(call, outcome.at(home), rehearsal);
+    };
+  }
+
+  private OrderedTxnReply in(OrderedTxnReply reply) {
+    return switch (reply) {
+      case OrderedTxnReply.Done(_, var chosen) -> new OrderedTxnReply.Done(home, in(chosen));
+      case OrderedTxnReply.Unread(_, String why) -> new OrderedTxnReply.Unread(home, why);
+      default -> reply;
+    };
+  }
+
+  private TxnReply in(TxnReply reply, Transaction transaction) {
+    if (!(reply instanceof TxnReply.Done done)) {
+      return reply instanceof TxnReply.Unread(_, String why)
+          ? new TxnReply.Unread(home, why)
+          : reply;
+    }
+    List<TxnReply.Result> results = new ArrayList<>(done.results());
+    for (int i = 0; i < results.size(); i++) {
+      if (results.get(i) instanceof TxnReply.Result.Read(VersionedValue found) && found != null) {
+        results.set(
+            i,
+            new TxnReply.Result.Read(in(transaction.chosen(done.succeeded()).get(i).key(), found)));
+      }
+    }
+    return new TxnReply.Done(home, done.succeeded(), results);
+  }
+
+  private OrderedTxnReply.Chosen in(OrderedTxnReply.Chosen chosen) {
+    return new OrderedTxnReply.Chosen(
+        chosen.succeeded(), chosen.results().stream().map(this::in).toList());
+  }
+
+  private OrderedTxnReply.Result in(OrderedTxnReply.Result result) {
+    return switch (result) {
+      case OrderedTxnReply.Result.Nested(var inner) -> new OrderedTxnReply.Result.Nested(in(inner));
+      case OrderedTxnReply.Result.Read(var entries, boolean hasMore, long total) ->
+          new OrderedTxnReply.Result.Read(
+              entries.stream()
+                  .map(entry -> new KeyEntry(entry.key(), in(entry.key(), entry.versioned())))
+                  .toList(),
+              hasMore,
+              total);
+      default -> result;
+    };
+  }
+
+  private VersionedValue in(Key key, VersionedValue found) {
+    if (!rehearsal.isOwn(found.modRevision())) {
+      return found;
+    }
+    long revision = ofKey.applyAsLong(key);
+    return VersionedValue.copy(
+        found.value(),
+        found.version(),
+        rehearsal.isOwn(found.createRevision()) ? revision : found.createRevision(),
+        revision,
+        found.deadlineMillis(),
+        found.lease());
+  }
+}

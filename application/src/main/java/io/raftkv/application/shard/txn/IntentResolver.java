@@ -1,0 +1,140 @@
+package io.raftkv.application.shard.txn;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.routing.ShardHandle;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.TxnIntent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * Ends the transactions over several shards whose node has failed. The leader of each group does
+ * that for the claims in its group, by what the log of their home says. For one thread.
+ */
+public final class IntentResolver {
+  /** The age at which a claim counts as abandoned. Most claims last some milliseconds. */
+  public static final Duration ABANDONED = Duration.ofSeconds(2);
+
+  private final LocalReplicas groups;
+  private final LongSupplier nanoTime;
+  private Map<Held, Long> seenNanos = Map.of();
+  private final Set<Held> ending = ConcurrentHashMap.newKeySet();
+
+  private record Held(long group, UUID id) {}
+
+  /**
+   * Creates the recovery for the groups of this node.
+   *
+   * @param nanoTime a monotonic clock in nanoseconds
+   */
+  public IntentResolver(LocalReplicas groups, LongSupplier nanoTime) {
+    this.groups = groups;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Begins to end the abandoned claims. Does not block. */
+  public void look() {
+    Map<Held, Long> seen = new HashMap<>();
+    look(LocalShard.first(groups), seen);
+    for (Shard shard : groups.map().live()) {
+      Group group = groups.of(shard.id());
+      if (group != null) {
+        look(new LocalShard(groups, shard.id(), group), seen);
+      }
+    }
+    seenNanos = seen;
+  }
+
+  private void look(LocalShard place, Map<Held, Long> seen) {
+    long now = nanoTime.getAsLong();
+    for (TxnIntent claim : place.group().stateMachine().territory().claims().open()) {
+      Held held = new Held(place.id(), claim.id());
+      long since = seenNanos.getOrDefault(held, now);
+      seen.put(held, since);
+      if (now - since >= ABANDONED.toNanos()
+          && place.group().replication().cluster().leadership().isLeader()
+          && ending.add(held)) {
+        CompletableFuture<?> end =
+            claim.isCommitted() ? complete(groups, claim) : abort(place, claim);
+        var _ = end.whenComplete((_, _) -> ending.remove(held));
+      }
+    }
+  }
+
+  /**
+   * Aborts the transaction at its home, and then here. The home refuses that if it has committed,
+   * and brings the edits itself.
+   */
+  private CompletableFuture<?> abort(ShardHandle place, TxnIntent claim) {
+    TwoPhaseCommand abort = new TwoPhaseCommand.Resolve(claim.id(), List.of());
+    return step(groups, claim.home(), abort)
+        .thenCompose(
+            reply ->
+                reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied _)
+                        && place.id() != claim.home()
+                    ? place.submit(abort)
+                    : CompletableFuture.completedFuture(reply));
+  }
+
+  /** Takes a step. A shard that no longer exists has no claims, so the step counts as done. */
+  private static CompletableFuture<WriteReply> step(
+      LocalReplicas groups, long group, TwoPhaseCommand step) {
+    if (group == 0 || groups.map().find(group) != null) {
+      return ShardLocator.byId(group, groups).submit(step);
+    }
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenApply(
+            reached ->
+                reached.refusal() == null && groups.map().find(group) == null
+                    ? new WriteReply.Applied(new Outcome.ShardCommandApplied(0, false))
+                    : new WriteReply.Refused(Refusal.MOVED));
+  }
+
+  /**
+   * Brings the edits of a committed transaction to the other groups. The home drops its record once
+   * all have them.
+   *
+   * @return the revisions of the groups that have the edits now; 0 for those that had them before
+   */
+  static CompletableFuture<Map<Long, Long>> complete(LocalReplicas groups, TxnIntent committed) {
+    Map<Long, Long> settled = new ConcurrentHashMap<>();
+    List<CompletableFuture<?>> steps = new ArrayList<>();
+    for (TxnIntent.ShardWrites share : committed.owed()) {
+      steps.add(
+          step(groups, share.group(), new TwoPhaseCommand.Resolve(committed.id(), share.edits()))
+              .thenAccept(
+                  reply -> {
+                    if (reply instanceof WriteReply.Applied(Outcome.ShardCommandApplied done)) {
+                      settled.put(share.group(), done.number());
+                    }
+                  }));
+    }
+    return CompletableFuture.allOf(steps.toArray(CompletableFuture[]::new))
+        .thenApply(
+            _ -> {
+              if (settled.size() == steps.size()) {
+                var _ = step(groups, committed.home(), new TwoPhaseCommand.Forget(committed.id()));
+              }
+              return settled;
+            });
+  }
+}

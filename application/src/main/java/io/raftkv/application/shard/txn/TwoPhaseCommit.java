@@ -1,0 +1,279 @@
+package io.raftkv.application.shard.txn;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.TxnReply;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.routing.ReadRouter;
+import io.raftkv.application.shard.routing.RetryBudget;
+import io.raftkv.application.shard.routing.ShardHandle;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.routing.WriteRoute;
+import io.raftkv.application.shard.rpc.RequestContext;
+import io.raftkv.application.shard.rpc.ShardRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.command.TwoPhaseCommand;
+import io.raftkv.domain.dedup.DedupRules;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.lease.LeaseTable;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.shard.Mutation;
+import io.raftkv.domain.shard.TxnIntent;
+import io.raftkv.domain.state.DryRun;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of a write whose keys are in several groups.
+ *
+ * <ol>
+ *   <li>Each group grants a claim on its keys, and sends them. The group of the lowest key is the
+ *       home, and comes first.
+ *   <li>This node applies the command to a copy of the keys, and so learns the edits of each group.
+ *   <li>The home logs the decision with all edits, and makes its own.
+ *   <li>The other groups make theirs.
+ * </ol>
+ *
+ * <p>An attempt never waits for claimed keys. It gives up its own claims, so there is no deadlock.
+ * If this node fails, {@link IntentResolver} ends the attempt.
+ *
+ * @param <R> the type of the reply
+ */
+public final class TwoPhaseCommit<R> {
+  private final UUID id = UUID.randomUUID();
+  private final LocalReplicas groups;
+  private final RequestContext sender;
+  private final TransactionCounts counts;
+  private final RetryBudget patience;
+  private final WriteRoute route;
+  private final KvRequest.Write<R> call;
+  private final long home;
+  private final Map<Long, KeyRanges> keys = new LinkedHashMap<>();
+  private final Map<Long, ShardHandle.Vote> votes = new ConcurrentHashMap<>();
+  private List<Long> leases;
+
+  public TwoPhaseCommit(
+      LocalReplicas groups,
+      RequestContext sender,
+      TransactionCounts counts,
+      WriteRoute route,
+      KvRequest.Write<R> call) {
+    this.groups = groups;
+    this.sender = sender;
+    this.counts = counts;
+    this.patience = new RetryBudget(groups);
+    this.route = route;
+    this.call = call;
+    route.holders().forEach((group, ranges) -> keys.put(group, KeyRanges.of(ranges)));
+    this.home = keys.keySet().iterator().next();
+    this.leases = call.leases().distinct().toList();
+  }
+
+  /** Makes the attempt. The reply says {@link Refusal#MOVED} if another one may succeed. */
+  public CompletableFuture<R> run() {
+    if (leases.isEmpty()) {
+      return claimAll();
+    }
+    return groups
+        .first()
+        .readGate()
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached -> {
+              LeaseTable existing = groups.first().stateMachine().leases();
+              leases = leases.stream().filter(lease -> existing.get(lease) != null).toList();
+              return reached.refusal() == null
+                  ? claimAll()
+                  : abort(call.refused(reached.refusal()));
+            });
+  }
+
+  private Stream<Long> others() {
+    return keys.keySet().stream().skip(1);
+  }
+
+  private KeyRanges keysOf(long group) {
+    return Objects.requireNonNull(keys.get(group));
+  }
+
+  private CompletableFuture<R> claimAll() {
+    return claim(Stream.of(home))
+        .thenCompose(_ -> claim(obstacle() == null ? others() : Stream.of()))
+        .thenCompose(
+            _ -> {
+              WriteReply why = obstacle();
+              return why == null ? judge() : abort(call.failed(why));
+            });
+  }
+
+  private CompletableFuture<?> claim(Stream<Long> from) {
+    return CompletableFuture.allOf(
+        from.map(
+                group ->
+                    ShardLocator.byId(group, groups)
+                        .claim(
+                            new ShardRequest.PrepareAndRead(
+                                new TwoPhaseCommand.Prepare(id, home, keysOf(group)), leases))
+                        .thenAccept(vote -> votes.put(group, vote)))
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** Returns why a group has not granted its claim; null if all have that were asked. */
+  private @Nullable WriteReply obstacle() {
+    for (ShardHandle.Vote vote : votes.values()) {
+      if (vote instanceof ShardHandle.Vote.No(WriteReply why)) {
+        return isPassing(why) ? new WriteReply.Refused(Refusal.MOVED) : why;
+      }
+    }
+    return null;
+  }
+
+  /** Returns whether the next attempt may get further than one that has failed like this. */
+  private static boolean isPassing(WriteReply why) {
+    return switch (why) {
+      case WriteReply.Unknown _, WriteReply.Applied(Outcome.ShardCommandRejected _) -> true;
+
+      case WriteReply.Refused(Refusal refusal) -> LocalShard.hasLeft(refusal);
+      default -> false;
+    };
+  }
+
+  private ShardResponse.Prepared claimed(long group) {
+    return ((ShardHandle.Vote.Yes) Objects.requireNonNull(votes.get(group))).keys();
+  }
+
+  /**
+   * Judges the sender again, by a directory that is as new as that of any group, and looks for an
+   * earlier outcome. No other attempt of the same request can run while this one has the keys.
+   */
+  private CompletableFuture<R> judge() {
+    if (call.id() != null
+        && keys.keySet().stream()
+            .anyMatch(group -> claimed(group).attempt() >= route.nextAttempt())) {
+      return abort(call.refused(Refusal.MOVED)); // the route may lack a group that has the outcome
+    }
+    long directory =
+        keys.keySet().stream()
+            .mapToLong(group -> claimed(group).directoryRevision())
+            .max()
+            .orElse(0);
+    CompletableFuture<ShardResponse.StoredOutcome> earlier =
+        route.recall(groups, sender, call.id());
+    // The rehearsal must not hold up a thread that applies commands.
+    return ReadRouter.knowing(groups, directory)
+        .thenCompose(
+            reached ->
+                reached.refusal() == null
+                    ? earlier.thenComposeAsync(this::decide, groups.waiting())
+                    : abort(call.refused(reached.refusal())));
+  }
+
+  private CompletableFuture<R> decide(ShardResponse.StoredOutcome earlier) {
+    Command command = KvRequests.command(call);
+    AuthContext authority = sender.authority();
+    boolean onlyReads = call instanceof KvRequest.OrderedTxn(var txn, _) && txn.onlyReads();
+    Denial denial =
+        onlyReads
+            ? null // reads are judged when they return
+            : groups
+                .first()
+                .stateMachine()
+                .judge(authority == null ? command : new Command.Authenticated(authority, command));
+    if (denial != null) {
+      return abort(call.failed(new WriteReply.Denied(denial)));
+    }
+    R known = KvRequests.recalled(call, earlier);
+    if (known != null) {
+      return abort(known);
+    }
+    List<KeyEntry> entries =
+        keys.keySet().stream().flatMap(group -> claimed(group).entries().stream()).toList();
+    DryRun rehearsal = new DryRun(command, entries, leases);
+    for (long group : keys.keySet()) {
+      if (rehearsal.addedBytes(keysOf(group)) > claimed(group).roomBytes()) {
+        return abort(call.refused(groups.distant().survey().whyFull(group)));
+      }
+    }
+    if (home == 0 && others().anyMatch(group -> isTooLarge(rehearsal.edits(keysOf(group))))) {
+      return abort(call.refused(Refusal.TOO_LARGE));
+    }
+    if (readsTooMuch(rehearsal)) {
+      return abort(call.failed(new WriteReply.Applied(new Outcome.TooManyKeys())));
+    }
+    RequestId request = call.id();
+    return commit(
+        rehearsal,
+        request == null || onlyReads || !DedupRules.isFinal(rehearsal.outcome())
+            ? null
+            : new TwoPhaseCommand.RecordedOutcome(
+                DedupRules.clientOf(authority, request), request.sequence(), rehearsal.outcome()));
+  }
+
+  /** Returns whether the results of the dry run do not fit into a reply. */
+  private boolean readsTooMuch(DryRun dryRun) {
+    R reply = KvRequests.reply(call, dryRun.outcome(), dryRun);
+    return reply instanceof TxnReply.Unread || reply instanceof OrderedTxnReply.Unread;
+  }
+
+  /**
+   * Returns whether a shard could not log these edits. The first group takes larger entries, and a
+   * transaction that it has committed must not fail in a shard.
+   */
+  private boolean isTooLarge(List<Mutation> edits) {
+    return new TwoPhaseCommand.Resolve(id, edits).approximateBytes() > groups.entryBytesMax();
+  }
+
+  /** Commits even if there are no edits: that proves that all claims have held at one time. */
+  private CompletableFuture<R> commit(
+      DryRun rehearsal, TwoPhaseCommand.@Nullable RecordedOutcome answer) {
+    List<TxnIntent.ShardWrites> owed =
+        others()
+            .map(group -> new TxnIntent.ShardWrites(group, rehearsal.edits(keysOf(group))))
+            .toList();
+    return ShardLocator.byId(home, groups)
+        .submit(new TwoPhaseCommand.Commit(id, rehearsal.edits(keysOf(home)), owed, answer))
+        .thenCompose(
+            reply ->
+                switch (reply) {
+                  case WriteReply.Applied(Outcome.ShardCommandApplied(long revision, _)) -> {
+                    counts.committed.increment();
+                    yield new TxnCompletion(
+                            new ReadRouter(groups, sender), keys, rehearsal, revision)
+                        .run(new TxnIntent(id, home, keysOf(home), owed), call, patience);
+                  }
+                  case WriteReply.Unknown _ ->
+                      CompletableFuture.completedFuture(call.failed(reply));
+                  default ->
+                      abort(isPassing(reply) ? call.refused(Refusal.MOVED) : call.failed(reply));
+                });
+  }
+
+  /** Frees the keys of an attempt that will never be committed. */
+  private CompletableFuture<R> abort(R reply) {
+    counts.aborted.increment();
+    votes.forEach(
+        (group, vote) -> {
+          if (!(vote instanceof ShardHandle.Vote.No(WriteReply.Refused _))) {
+            var _ =
+                ShardLocator.byId(group, groups).submit(new TwoPhaseCommand.Resolve(id, List.of()));
+          }
+        });
+    return CompletableFuture.completedFuture(reply);
+  }
+}

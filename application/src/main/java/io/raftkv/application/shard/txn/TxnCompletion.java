@@ -1,0 +1,147 @@
+package io.raftkv.application.shard.txn;
+
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.shard.routing.ReadRouter;
+import io.raftkv.application.shard.routing.RetryBudget;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.shard.TxnIntent;
+import io.raftkv.domain.state.DryRun;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The end of a committed transaction over several shards: the other groups make their edits, and
+ * the client gets its reply. The rehearsal has all values for the reply. Only a read of a key that
+ * the transaction has written needs more: the revision at which the key's group made the edit.
+ */
+final class TxnCompletion {
+  /** The most later versions of a key to pass in the search for that of the transaction. */
+  private static final int VERSIONS_MAX = 100;
+
+  private final ReadRouter lookup;
+  private final Map<Long, KeyRanges> keys;
+  private final DryRun rehearsal;
+  private final long revision;
+
+  /** The revisions of the groups that have settled; 0 if a group did so at another request. */
+  private final Map<Long, Long> settled = new ConcurrentHashMap<>();
+
+  /**
+   * Creates the settlement of one transaction.
+   *
+   * @param keys the keys of each group
+   * @param revision the revision at which the home has committed
+   */
+  TxnCompletion(ReadRouter lookup, Map<Long, KeyRanges> keys, DryRun rehearsal, long revision) {
+    this.lookup = lookup;
+    this.keys = keys;
+    this.rehearsal = rehearsal;
+    this.revision = revision;
+  }
+
+  /** Returns the reply. A group that has not settled by then lets nobody read its keys. */
+  <R> CompletableFuture<R> run(TxnIntent committed, KvRequest.Write<R> call, RetryBudget patience) {
+    settled.put(committed.home(), revision);
+    return patience
+        .repeat(
+            () ->
+                IntentResolver.complete(lookup.groups(), committed)
+                    .thenApply(
+                        now -> {
+                          now.forEach(settled::putIfAbsent);
+                          return draft(call);
+                        }),
+            draft -> !settled.keySet().containsAll(draft.lacking()))
+        .thenCompose(draft -> draft.lacking().isEmpty() ? draft.done() : searched(draft, call));
+  }
+
+  /** A reply that is right if it lacks the revision of no group. */
+  private record Draft<R>(R reply, Set<Long> lacking) {
+    CompletableFuture<R> done() {
+      return CompletableFuture.completedFuture(reply);
+    }
+  }
+
+  private <R> Draft<R> draft(KvRequest.Write<R> call) {
+    Set<Long> lacking = new HashSet<>();
+    CommitRevisions revisions =
+        new CommitRevisions(
+            rehearsal,
+            revision,
+            key -> {
+              long group = groupOf(key);
+              long known = settled.getOrDefault(group, 0L);
+              if (known == 0) {
+                lacking.add(group);
+              }
+              return known;
+            });
+    return new Draft<>(revisions.reply(call), lacking);
+  }
+
+  private long groupOf(Key key) {
+    return keys.entrySet().stream()
+        .filter(group -> group.getValue().contains(key))
+        .findFirst()
+        .orElseThrow()
+        .getKey();
+  }
+
+  /** Returns the reply with revisions from history, or one without reads if it lacks some. */
+  private <R> CompletableFuture<R> searched(Draft<R> first, KvRequest.Write<R> call) {
+    return CompletableFuture.allOf(
+            first.lacking().stream()
+                .filter(settled::containsKey)
+                .map(group -> search(group).thenAccept(found -> settled.put(group, found)))
+                .toArray(CompletableFuture[]::new))
+        .thenApply(
+            _ -> {
+              Draft<R> last = draft(call);
+              return last.lacking().isEmpty()
+                  ? last.reply()
+                  : KvRequests.reply(call, rehearsal.outcome().at(revision), null);
+            });
+  }
+
+  /**
+   * Finds the revision of a group's edits; 0 if it cannot. It is that of the version which follows
+   * a claimed one. A new key proves nothing, since others may have deleted and created it again.
+   */
+  private CompletableFuture<Long> search(long group) {
+    for (KeyChange change : rehearsal.changes()) {
+      VersionedValue claimed = change.before();
+      if (claimed != null
+          && !rehearsal.isOwn(claimed.modRevision())
+          && !change.now().isTombstone()
+          && groupOf(change.key()) == group) {
+        return successor(change.key(), claimed.modRevision(), 0, VERSIONS_MAX);
+      }
+    }
+    return CompletableFuture.completedFuture(0L);
+  }
+
+  /** Goes back from the version {@code later}, or with 0 from now, to the claimed version. */
+  private CompletableFuture<Long> successor(Key key, long claimed, long later, int versions) {
+    long at = later == 0 ? KvRequest.Get.NOW : later - 1;
+    return lookup
+        .read(
+            lookup.groups().map().shardOf(key),
+            new KvRequest.Get(key, at, ReadConsistency.LINEARIZABLE))
+        .thenCompose(
+            reply -> {
+              long found =
+                  reply instanceof ReadReply.Found(var version, _) ? version.modRevision() : 0;
+              return found > claimed && versions > 0
+                  ? successor(key, claimed, found, versions - 1)
+                  : CompletableFuture.completedFuture(found == claimed ? later : 0L);
+            });
+  }
+}

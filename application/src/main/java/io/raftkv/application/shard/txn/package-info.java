@@ -1,0 +1,3 @@
+/** Two-phase commit, for writes whose keys are in several groups. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.application.shard.txn;

@@ -1,0 +1,261 @@
+package io.raftkv.application.shard.watch;
+
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.rpc.FeedRequest;
+import io.raftkv.application.shard.rpc.FeedResponse;
+import io.raftkv.application.shard.rpc.FeedResponse.FeedEvent;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.VersionedValue;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Watches for the clients of nodes that lack the keys. The other node fetches the notes, and
+ * fetches no more while its client is slow. Further changes wait in the history then. Thread-safe;
+ * all work is done on the thread of the watches.
+ */
+public final class RangeFeedServer {
+  /** The interval of checks. A question that has waited for a whole one gets an empty answer. */
+  static final Duration CHECKS = Duration.ofSeconds(2);
+
+  /** The number of checks without a question after which a watch ends. */
+  private static final int CHECKS_ABANDONED = 30;
+
+  /** The approximate memory of a note or a key besides the bytes of keys and values. */
+  private static final int OVERHEAD_BYTES = 128;
+
+  private static final ShardResponse ABSENT = new ShardResponse.NoReplica();
+  private static final ShardResponse NOTHING = new FeedResponse.Events(List.of());
+
+  private final LocalReplicas groups;
+  private final ScheduledExecutorService watching;
+  private final Map<Long, Hosted> watches = new HashMap<>();
+  private boolean checking;
+
+  /**
+   * Creates an object without watches.
+   *
+   * @param watching the executor whose one thread tells all watchers of all groups
+   */
+  public RangeFeedServer(LocalReplicas groups, ScheduledExecutorService watching) {
+    this.groups = groups;
+    this.watching = watching;
+  }
+
+  public CompletableFuture<ShardResponse> answer(long shard, FeedRequest question) {
+    Group group = groups.of(shard);
+    return group == null || watching.isShutdown()
+        ? CompletableFuture.completedFuture(ABSENT)
+        : CompletableFuture.completedFuture(new LocalShard(groups, shard, group))
+            .thenComposeAsync(place -> answer(place, question), watching);
+  }
+
+  private CompletableFuture<ShardResponse> answer(LocalShard place, FeedRequest question) {
+    return switch (question) {
+      case FeedRequest.CheckAcquired asked -> WatchHandoff.answer(place, asked);
+      case FeedRequest.Open open -> {
+        Hosted hosted = new Hosted(place, open);
+        watches.put(open.watch(), hosted);
+        hosted.feed.open();
+        checkLater();
+        yield hosted.listen(OVERHEAD_BYTES);
+      }
+      case FeedRequest.Poll(long id, int bytes) -> {
+        Hosted hosted = watches.get(id);
+        yield hosted == null ? CompletableFuture.completedFuture(ABSENT) : hosted.listen(bytes);
+      }
+      case FeedRequest.RequestProgress(long id, long request) ->
+          with(watches.get(id), hosted -> hosted.feed.askLatestProgress(request));
+      case FeedRequest.Unwatch(long id) -> with(watches.remove(id), Hosted::end);
+    };
+  }
+
+  private static CompletableFuture<ShardResponse> with(
+      @Nullable Hosted hosted, Consumer<Hosted> step) {
+    if (hosted != null) {
+      step.accept(hosted);
+    }
+    return CompletableFuture.completedFuture(hosted == null ? ABSENT : NOTHING);
+  }
+
+  private void checkLater() {
+    if (!checking && !watches.isEmpty()) {
+      checking = true;
+      var _ = watching.schedule(this::check, CHECKS.toMillis(), TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void check() {
+    checking = false;
+    checkLater();
+    for (Hosted hosted : watches.values()) {
+      hosted.checks++;
+      if (hosted.checks >= CHECKS_ABANDONED) {
+        hosted.end();
+      } else if (hosted.checks > 1) {
+        hosted.send();
+      }
+    }
+    watches.values().removeIf(hosted -> hosted.checks >= CHECKS_ABANDONED);
+  }
+
+  private static long bytes(FeedEvent note) {
+    return switch (note) {
+      case FeedEvent.Fragment(KeyChange change, _) ->
+          bytes(change.key(), change.now()) + bytes(change.key(), change.before());
+      case FeedEvent.Signal(WatchSignal.Initial part) ->
+          OVERHEAD_BYTES
+              + part.entries().stream().mapToLong(one -> bytes(one.key(), one.versioned())).sum();
+      default -> OVERHEAD_BYTES;
+    };
+  }
+
+  private static long bytes(Key key, @Nullable VersionedValue version) {
+    return version == null
+        ? 0
+        : (long) OVERHEAD_BYTES + key.size() + (version.isTombstone() ? 0 : version.value().size());
+  }
+
+  /** A watch, and the notes that the other node has not fetched yet. */
+  private final class Hosted implements RangeFeed.Reader {
+    private final LocalRangeFeed feed;
+    private final Deque<FeedEvent> notes = new ArrayDeque<>();
+    private @Nullable CompletableFuture<ShardResponse> listener;
+    private long waitingBytes;
+    private int roomBytes;
+    private int checks; // since the last question
+
+    Hosted(LocalShard place, FeedRequest.Open open) {
+      feed =
+          new LocalRangeFeed(
+              place, watching, open.query(), open.needsAll(), WatchPermit.FULL, this);
+    }
+
+    CompletableFuture<ShardResponse> listen(int bytes) {
+      CompletableFuture<ShardResponse> reply = new CompletableFuture<>();
+      listener = reply;
+      roomBytes = bytes;
+      checks = 0;
+      pause();
+      feed.ready();
+      return reply;
+    }
+
+    void send() {
+      CompletableFuture<ShardResponse> waiting = listener;
+      if (waiting == null) {
+        return;
+      }
+      listener = null;
+      boolean isBacklog =
+          roomBytes == FeedRequest.Poll.SMALL_BYTES
+              && waitingBytes > roomBytes
+              && !(notes.peek() instanceof FeedEvent.RangeAcquired);
+      waiting.complete(
+          new FeedResponse.Events(
+              isBacklog ? List.of(new FeedEvent.Backlog(waitingBytes)) : takeNotes()));
+    }
+
+    /**
+     * Removes the notes that fit. Only a revision that is too large by itself is divided. An
+     * arrival of keys, and what follows the initial keys, is left for the next answer: it waits for
+     * other groups, and must not keep the memory that they need.
+     */
+    private List<FeedEvent> takeNotes() {
+      int fitting = 0;
+      int whole = 0; // the notes up to the last end of a revision
+      long sum = 0;
+      for (FeedEvent note : notes) {
+        sum += bytes(note);
+        boolean isTooLarge = sum > roomBytes && !(note instanceof FeedEvent.EndOfRevision);
+        if (fitting > 0 && (isTooLarge || note instanceof FeedEvent.RangeAcquired)) {
+          break;
+        }
+        fitting++;
+        whole = note instanceof FeedEvent.Fragment ? whole : fitting;
+        if (note instanceof FeedEvent.Signal(WatchSignal.Initial part) && part.last()) {
+          break;
+        }
+      }
+      List<FeedEvent> sent = new ArrayList<>();
+      while (sent.size() < (whole > 0 ? whole : fitting)) {
+        sent.add(notes.remove());
+        waitingBytes -= bytes(sent.getLast());
+      }
+      return sent;
+    }
+
+    void end() {
+      feed.cancel();
+      notes.clear();
+      send();
+    }
+
+    @Override
+    public boolean hasRoom() {
+      return waitingBytes < roomBytes;
+    }
+
+    @Override
+    public void take(FeedEvent note) {
+      switch (note) {
+        case FeedEvent.Signal(WatchSignal.Changed(Changes of, List<KeyChange> shown)) ->
+            addPieces(of, shown);
+        case FeedEvent.Signal(WatchSignal.Ended _) -> {
+          add(note);
+          send();
+        }
+        case FeedEvent.Progress _ when notes.peekLast() instanceof FeedEvent.Progress -> {
+          notes.removeLast();
+          notes.add(note);
+        }
+        default -> add(note);
+      }
+    }
+
+    /** Adds all changes, since positions within a revision count those that are not shown, too. */
+    private void addPieces(Changes of, List<KeyChange> shown) {
+      int next = 0;
+      for (KeyChange change : of.changes()) {
+        if (next < shown.size() && shown.get(next).equals(change)) {
+          next++;
+          add(new FeedEvent.Fragment(change, true));
+        } else {
+          add(
+              new FeedEvent.Fragment(
+                  new KeyChange(change.kind(), change.key(), change.now(), false, null), false));
+        }
+      }
+      add(new FeedEvent.EndOfRevision(of.revision(), of.index(), of.term(), of.atMillis()));
+    }
+
+    private void add(FeedEvent note) {
+      notes.add(note);
+      waitingBytes += bytes(note);
+    }
+
+    @Override
+    public void pause() {
+      if (!notes.isEmpty()) {
+        send();
+      }
+    }
+  }
+}

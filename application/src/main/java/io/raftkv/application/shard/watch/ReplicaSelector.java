@@ -1,0 +1,137 @@
+package io.raftkv.application.shard.watch;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.shard.routing.LocalShard;
+import io.raftkv.application.shard.routing.ShardClient;
+import io.raftkv.application.shard.routing.ShardLocator;
+import io.raftkv.application.shard.rpc.FeedRequest;
+import io.raftkv.application.shard.rpc.ShardResponse;
+import io.raftkv.domain.shard.Shard;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The search for a replica of a group that can serve a watch. Replicas keep different amounts of
+ * history, so all are asked before the watch gives up.
+ */
+final class ReplicaSelector {
+  private static final Duration ANSWER = RangeFeedServer.CHECKS.multipliedBy(3);
+  private static final Duration PAUSE = Duration.ofMillis(5);
+  private static final int DOUBLINGS_MAX = 6;
+  private static final String HERE = "";
+
+  private final ShardedWatch whole;
+  private final long id;
+  private final Listener seeker;
+  private final Set<String> asked = new HashSet<>(); // in this round
+  private String last = HERE;
+  private int rounds;
+  private long beganNanos = System.nanoTime();
+  private boolean hasFound;
+  private boolean wasMissing; // whether the table lacked the shard in the last round
+  private WatchSignal.@Nullable Compacted compacted; // in this round
+  private @Nullable Refusal refusal; // in this round
+
+  /** The part of a watch that needs the replica. */
+  interface Listener {
+    /** Returns whether the search is to go on. */
+    boolean seeks();
+
+    void askHere(LocalShard place);
+
+    void askThere(Function<FeedRequest, CompletableFuture<ShardResponse>> node);
+
+    void giveUp(WatchSignal.Ended why);
+  }
+
+  ReplicaSelector(ShardedWatch whole, long id, Listener seeker) {
+    this.whole = whole;
+    this.id = id;
+    this.seeker = seeker;
+  }
+
+  /** Asks the next replica, that of this node first. */
+  void next() {
+    if (!seeker.seeks()) {
+      return;
+    }
+    if (ShardLocator.byId(id, whole.groups) instanceof LocalShard place && asked.add(HERE)) {
+      last = HERE;
+      seeker.askHere(place);
+      return;
+    }
+    Shard shard = whole.groups.map().find(id);
+    if (shard != null) {
+      ShardClient others = whole.groups.distant();
+      for (String address : others.addresses(shard)) {
+        if (asked.add(address)) {
+          last = address;
+          seeker.askThere(question -> others.askNode(address, shard, question, ANSWER));
+          return;
+        }
+      }
+    }
+    endRound(shard == null && id != 0);
+  }
+
+  private void endRound(boolean isMissing) {
+    if (compacted != null && (refusal == null || rounds > 0)) {
+      seeker.giveUp(compacted);
+    } else if (isMissing && wasMissing) {
+      seeker.giveUp(WatchSignal.Compacted.OVER_SHARDS);
+    } else if (System.nanoTime() - beganNanos > whole.patience().toNanos()) {
+      seeker.giveUp(
+          new WatchSignal.Refused(
+              refusal == Refusal.OVERLOADED ? Refusal.OVERLOADED : Refusal.NO_LEADER));
+    } else {
+      wasMissing = isMissing;
+      forgetRound();
+      if (isMissing) {
+        whole.withNewestTable(this::next);
+      } else {
+        whole.after(pause(rounds++), this::next);
+      }
+    }
+  }
+
+  /** Returns the pause after so many attempts in vain. */
+  static Duration pause(int attempts) {
+    return PAUSE.multipliedBy(1L << Math.min(attempts, DOUBLINGS_MAX));
+  }
+
+  private void forgetRound() {
+    asked.clear();
+    compacted = null;
+    refusal = null;
+  }
+
+  /** Notes that the last replica serves. If it fails later, the search begins with the others. */
+  void found() {
+    forgetRound();
+    asked.add(last);
+    rounds = 0;
+    hasFound = true;
+  }
+
+  /** Goes on after the last replica has failed. */
+  void failed(WatchSignal.Ended why) {
+    switch (why) {
+      case WatchSignal.Compacted gone -> compacted = gone;
+      case WatchSignal.Refused(Refusal reason) -> refusal = reason;
+      default -> {
+        seeker.giveUp(why);
+        return;
+      }
+    }
+    if (hasFound) {
+      hasFound = false;
+      beganNanos = System.nanoTime();
+    }
+    whole.after(PAUSE, this::next);
+  }
+}

@@ -1,0 +1,48 @@
+package io.raftkv.application.shard.watch;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import io.raftkv.application.api.watch.Watch;
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.watch.PermittedWatches;
+import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.domain.key.KeyRange;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** The watches of all groups as one. Without shards they are those of the first group. */
+public final class ShardedWatches implements PermittedWatches {
+  private static final long CHECK_MILLIS = 100;
+
+  private final LocalReplicas groups;
+  private final ScheduledExecutorService watching;
+  private final FetchBudget fetches;
+
+  /**
+   * Creates the watches.
+   *
+   * @param watching the executor whose one thread tells all watchers of all groups
+   * @param fetchBytes the memory for changes from other nodes that watchers have not taken yet
+   */
+  public ShardedWatches(LocalReplicas groups, ScheduledExecutorService watching, long fetchBytes) {
+    this.groups = groups;
+    this.watching = watching;
+    Executor later = CompletableFuture.delayedExecutor(CHECK_MILLIS, MILLISECONDS, watching);
+    this.fetches = new FetchBudget(fetchBytes, System::nanoTime, later);
+  }
+
+  @Override
+  public Watch open(WatchQuery query, WatchPermit permit, Watcher watcher) {
+    ShardedWatch watch = new ShardedWatch(groups, watching, fetches, query, permit, watcher);
+    watch.begin();
+    return watch;
+  }
+
+  @Override
+  public boolean isInOneShard(KeyRange range) {
+    return groups.map().isInOneGroup(range);
+  }
+}

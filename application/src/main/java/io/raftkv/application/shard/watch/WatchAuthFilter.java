@@ -1,0 +1,57 @@
+package io.raftkv.application.shard.watch;
+
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.watch.WatchPermit;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The keys that the caller of a watch may see. Shards report all keys, and this node judges. */
+final class WatchAuthFilter {
+  private final WatchPermit permit;
+  private final KeyRange range;
+  private final Consumer<WatchSignal.Ended> end;
+  private @Nullable KeyRanges visible;
+
+  /**
+   * Creates the sight of one watch.
+   *
+   * @param end ends the watch
+   */
+  WatchAuthFilter(WatchPermit permit, KeyRange range, Consumer<WatchSignal.Ended> end) {
+    this.permit = permit;
+    this.range = range;
+    this.end = end;
+  }
+
+  /** Returns a permit for the first group, whose hub judges by itself. */
+  WatchPermit permit() {
+    return permit.another();
+  }
+
+  /** Judges the caller anew, and ends the watch if the caller may not go on. */
+  void judge() {
+    visible = KeyRanges.NONE;
+    switch (permit.judge(range)) {
+      case WatchPermit.Verdict.Denied(var why) -> end.accept(new WatchSignal.Denied(why));
+      case WatchPermit.Verdict.Expired _ -> end.accept(new WatchSignal.TokenExpired());
+      case WatchPermit.Verdict.Visible(var ranges) -> visible = KeyRanges.of(ranges);
+    }
+  }
+
+  /** Returns the elements whose keys the caller may see now. */
+  <T> List<T> filter(List<T> all, Function<T, Key> key) {
+    if (visible == null || !permit.isCurrent()) {
+      judge();
+    }
+    KeyRanges now = Objects.requireNonNull(visible);
+    return now.covers(range)
+        ? all
+        : all.stream().filter(one -> now.contains(key.apply(one))).toList();
+  }
+}

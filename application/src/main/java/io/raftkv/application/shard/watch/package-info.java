@@ -1,0 +1,3 @@
+/** Watches that follow their keys from group to group. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.application.shard.watch;

@@ -1,0 +1,101 @@
+package io.raftkv.application.standalone;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.port.log.LeaderTerm;
+import io.raftkv.application.port.log.LeaseRenewer;
+import io.raftkv.application.port.log.LogStart;
+import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.application.port.log.ReplicatedLog;
+import io.raftkv.application.port.log.ReplicatedState;
+import io.raftkv.application.port.log.Replication;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Map;
+
+/** The log of a node without peers. */
+public final class StandaloneReplication implements Replication {
+  private final ReplicatedLog log;
+  private final StandaloneCluster cluster;
+  private final StandaloneBarrier barrier;
+  private final InstantSource clock;
+
+  /** Creates the replication of a log on this node alone. */
+  public StandaloneReplication(ReplicatedLog log, StandaloneCluster cluster, InstantSource clock) {
+    this.log = log;
+    this.cluster = cluster;
+    this.barrier = new StandaloneBarrier(log::obstacle);
+    this.clock = clock;
+  }
+
+  @Override
+  public LogStart start(ReplicatedState state) throws IOException {
+    return log.start(state);
+  }
+
+  @Override
+  public ReplicatedLog log() {
+    return log;
+  }
+
+  @Override
+  public ReadBarrier barrier() {
+    return barrier;
+  }
+
+  @Override
+  public LeaderTerm leaderTerm() {
+    return barrier;
+  }
+
+  @Override
+  public LeaseRenewer leaseTimes(LeaseRenewer own) {
+    return own;
+  }
+
+  @Override
+  public Cluster cluster() {
+    return cluster;
+  }
+
+  @Override
+  public InstantSource clock() {
+    return clock;
+  }
+
+  @Override
+  public boolean wasAdmitted() {
+    return false;
+  }
+
+  @Override
+  public Participation participation() {
+    return new Participation(
+        false, null, log.obstacle() == Refusal.LOG_FAILED, false, 0, 0, 0, false);
+  }
+
+  @Override
+  public void servesClientsAt(String http, String grpc) {
+    cluster.servesClientsAt(http, grpc);
+  }
+
+  @Override
+  public void servesClientsAt(Map<String, String> others) {
+    cluster.servesClientsAt(others);
+  }
+
+  @Override
+  public void diskStalled(boolean now) {
+    // Nobody else could lead.
+  }
+
+  @Override
+  public void yieldLeadership(String why) {
+    // Nobody else could lead.
+  }
+
+  @Override
+  public void handOver() {
+    // Nobody else could lead.
+  }
+}

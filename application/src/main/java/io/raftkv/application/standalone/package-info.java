@@ -1,0 +1,3 @@
+/** The log and the cluster of a node without peers. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.application.standalone;

@@ -1,0 +1,52 @@
+package io.raftkv.application.store;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.lease.LeaseRenewalBatcher;
+import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.state.StateMachine;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The wait of a linearizable read for the transactions over several shards that had claimed its
+ * keys when it began. Later claims do not count, so that a stream of them cannot starve the read.
+ */
+final class IntentWait {
+  private static final Duration PAUSE = Duration.ofMillis(1);
+
+  private final StateMachine state;
+  private final List<KeyRange> ranges;
+  private final Set<UUID> awaited;
+  private final long beganNanos = System.nanoTime();
+  private final Duration patience;
+  private final CompletableFuture<ReadBarrier.Reached> ended = new CompletableFuture<>();
+
+  IntentWait(StateMachine state, List<KeyRange> ranges, Duration patience) {
+    this.state = state;
+    this.ranges = ranges;
+    this.patience = patience;
+    this.awaited = Set.copyOf(state.territory().claims().pending(ranges));
+  }
+
+  CompletableFuture<ReadBarrier.Reached> begin() {
+    look();
+    return ended;
+  }
+
+  private void look() {
+    long waited = System.nanoTime() - beganNanos;
+    if (awaited.isEmpty()
+        || Collections.disjoint(awaited, state.territory().claims().pending(ranges))) {
+      ended.complete(new ReadBarrier.Reached(null));
+    } else if (waited > patience.toNanos()) {
+      ended.complete(new ReadBarrier.Reached(Refusal.MOVED));
+    } else {
+      LeaseRenewalBatcher.runLater(PAUSE.plusNanos(waited / 20), this::look);
+    }
+  }
+}

@@ -1,0 +1,351 @@
+package io.raftkv.application.store;
+
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.kv.LeaseReply;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.lease.LeaseRenewalBatcher;
+import io.raftkv.application.lease.LeaseRenewalBatcher.Reply;
+import io.raftkv.domain.access.AccessPolicy;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Actor;
+import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.LeaseOwner;
+import io.raftkv.domain.access.Principal;
+import io.raftkv.domain.access.Resolution;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.state.StateMachine;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases of a {@link ReplicatedStore}. Leases are granted and revoked through the log. The
+ * leader renews them without it.
+ */
+final class ReplicatedLeases implements Leases {
+  private static final SecureRandom IDS = new SecureRandom();
+
+  private final ReplicatedStore store;
+  private final StateMachine machine;
+  private final LeaseRenewalBatcher questions;
+  private final InstantSource clock;
+  private final @Nullable AuthContext authority;
+  private final KeyRanges visible;
+
+  /**
+   * Creates the leases for one caller.
+   *
+   * @param store the caller's view of the store
+   * @param authority the caller's rights; null if the caller needs none, as long as the directory
+   *     demands no credentials
+   * @param visible the keys that the caller may see
+   */
+  ReplicatedLeases(
+      ReplicatedStore store,
+      StateMachine machine,
+      LeaseRenewalBatcher questions,
+      InstantSource clock,
+      @Nullable AuthContext authority,
+      KeyRanges visible) {
+    this.store = store;
+    this.machine = machine;
+    this.questions = questions;
+    this.clock = clock;
+    this.authority = authority;
+    this.visible = visible;
+  }
+
+  @Override
+  public Leases within(KeyRanges narrower) {
+    return new ReplicatedLeases(store, machine, questions, clock, authority, visible.and(narrower));
+  }
+
+  @Override
+  public CompletableFuture<LeaseReply<Boolean>> hasOnly(long id, KeyRanges keys) {
+    return whenFresh(
+        () -> {
+          boolean all =
+              id == ANY_ID
+                  ? machine.leases().all().stream().allMatch(lease -> areIn(keys, lease.id()))
+                  : areIn(keys, id);
+          return CompletableFuture.completedFuture(new LeaseReply.Done<>(all));
+        });
+  }
+
+  private boolean areIn(KeyRanges keys, long lease) {
+    for (Key key : machine.leases().keys(lease)) {
+      if (!keys.contains(key)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public CompletableFuture<LeaseReply<Held>> grant(Duration timeToLive, long id) {
+    long lease = id == ANY_ID ? 1 + IDS.nextLong(Long.MAX_VALUE - 1) : id;
+    Duration granted = bounded(timeToLive);
+    return submitGrant(lease, granted.toMillis(), owner())
+        .thenApply(
+            reply ->
+                reply instanceof WriteReply.Applied(Outcome.LeaseGranted _)
+                    ? new LeaseReply.Done<>(new Held(lease, granted, granted))
+                    : new LeaseReply.Failed<>(reply));
+  }
+
+  /** Grants the lease without an owner while a member of the cluster is too old to know owners. */
+  private CompletableFuture<WriteReply> submitGrant(
+      long id, long millis, @Nullable LeaseOwner owner) {
+    return store
+        .submit(new Command.GrantLease(id, millis, owner), null)
+        .thenCompose(
+            reply ->
+                owner != null && reply.equals(new WriteReply.Refused(Refusal.UPGRADING))
+                    ? submitGrant(id, millis, null)
+                    : CompletableFuture.completedFuture(reply));
+  }
+
+  /** Returns the owner of new leases. A store without roots names none, and keeps its format. */
+  private @Nullable LeaseOwner owner() {
+    Key root = root();
+    if (root != null) {
+      return new LeaseOwner(root);
+    }
+    return machine.directory().hasRoots() ? LeaseOwner.NO_ROOT : null;
+  }
+
+  private @Nullable Key root() {
+    return authority == null ? null : machine.directory().rootOf(authority.actor().userId());
+  }
+
+  /** Returns the nearest time to live that a lease can have, in whole milliseconds. */
+  private static Duration bounded(Duration timeToLive) {
+    if (timeToLive.compareTo(TIME_TO_LIVE_MIN) < 0) {
+      return TIME_TO_LIVE_MIN;
+    }
+    return timeToLive.compareTo(TIME_TO_LIVE_MAX) > 0
+        ? TIME_TO_LIVE_MAX
+        : Duration.ofMillis(timeToLive.plusNanos(999_999).toMillis());
+  }
+
+  @Override
+  public CompletableFuture<LeaseReply<Ended>> revoke(long id) {
+    return store
+        .submit(new Command.RevokeLease(id), null)
+        .thenApply(
+            reply ->
+                reply instanceof WriteReply.Applied(Outcome.LeasesEnded ended)
+                    ? new LeaseReply.Done<>(new Ended(ended.revision(), ended.keys()))
+                    : new LeaseReply.Failed<>(reply));
+  }
+
+  @Override
+  public CompletableFuture<LeaseReply<Held>> renew(long id) {
+    if (!store.isOpen()) {
+      return refused(Refusal.RECOVERING);
+    }
+    return authority == null ? renewIfAllowed(id) : renew(id, authority.directoryRevision());
+  }
+
+  private CompletableFuture<LeaseReply<Held>> renew(long id, long directoryRevision) {
+    return questions
+        .renew(id, directoryRevision)
+        .thenCompose(
+            reply ->
+                reply instanceof Reply.AccessChanged
+                    ? whenFresh(() -> renewIfAllowed(id))
+                    : held(id, reply));
+  }
+
+  /**
+   * Judges the caller by the directory of this node, and renews the lease if the caller may. The
+   * leader renews nothing if its directory is newer; then this node catches up and judges again.
+   */
+  private CompletableFuture<LeaseReply<Held>> renewIfAllowed(long id) {
+    AuthState directory = machine.directory();
+    long revision = directory.revision(); // read first: a concurrent change is judged again
+    Denial denial = authority == null ? anonymous(directory) : denial(directory, authority.actor());
+    return denial == null ? renew(id, revision) : failed(new WriteReply.Denied(denial));
+  }
+
+  private static @Nullable Denial anonymous(AuthState directory) {
+    return directory.demandsCredentials() ? Denial.NO_CREDENTIAL : null;
+  }
+
+  private @Nullable Denial denial(AuthState directory, Actor asker) {
+    return switch (directory.resolve(asker, clock.millis())) {
+      case Resolution.Rejected(Denial why) -> why;
+      case Resolution.Known(Principal caller) ->
+          AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS)
+                  instanceof Decision.Denied(Denial why)
+              ? why
+              : null;
+    };
+  }
+
+  /** Returns the lease if the leader knows it, with the time to live that this node knows. */
+  private CompletableFuture<LeaseReply<Held>> held(long id, Reply reply) {
+    return switch (reply) {
+      case Reply.Remaining(Duration time) -> {
+        Lease lease = machine.leases().get(id);
+        yield lease == null
+            ? whenFresh(() -> heldBySelf(id, time)) // this node may not have applied the grant yet
+            : heldBySelf(id, time);
+      }
+      case Reply.Gone _ -> notFound();
+      case Reply.Refused(Refusal why) -> refused(why);
+      case Reply.AccessChanged _ -> refused(Refusal.NO_LEADER);
+    };
+  }
+
+  private CompletableFuture<LeaseReply<Held>> heldBySelf(long id, Duration remaining) {
+    Lease lease = machine.leases().get(id);
+    return lease == null
+        ? notFound()
+        : CompletableFuture.completedFuture(
+            new LeaseReply.Done<>(
+                new Held(id, Duration.ofMillis(lease.timeToLiveMillis()), remaining)));
+  }
+
+  @Override
+  public CompletableFuture<LeaseReply<LeaseDetails>> show(long id, int keysAtMost) {
+    return whenFresh(
+        () -> {
+          List<Key> keys = keysAtMost == 0 ? List.of() : keys(id, keysAtMost + 1L);
+          boolean hasMore = keysAtMost > 0 && keys.size() > keysAtMost;
+          List<Key> shown = hasMore ? keys.subList(0, keysAtMost) : keys;
+          return questions
+              .remaining(id)
+              .thenCompose(reply -> held(id, reply))
+              .thenApply(
+                  reply ->
+                      switch (reply) {
+                        case LeaseReply.Done<Held>(Held lease) ->
+                            new LeaseReply.Done<>(new LeaseDetails(lease, shown, hasMore));
+                        case LeaseReply.Failed<Held>(WriteReply why) ->
+                            new LeaseReply.Failed<>(why);
+                      });
+        });
+  }
+
+  private List<Key> keys(long lease, long atMost) {
+    List<Key> keys = new ArrayList<>();
+    for (Key key : machine.leases().keys(lease)) {
+      if (keys.size() == atMost) {
+        break;
+      }
+      if (visible.contains(key)) {
+        keys.add(key);
+      }
+    }
+    return keys;
+  }
+
+  @Override
+  public CompletableFuture<LeaseReply<Page>> list(long after, int limit) {
+    return whenFresh(
+        () -> {
+          List<CompletableFuture<LeaseReply<Held>>> page = new ArrayList<>();
+          boolean hasMore = false;
+          long last = after;
+          Key root = root();
+          for (Lease lease : machine.leases().after(after)) {
+            if (!isVisible(lease, root)) {
+              continue;
+            }
+            if (page.size() == limit) {
+              hasMore = true;
+              break;
+            }
+            last = lease.id();
+            page.add(questions.remaining(lease.id()).thenCompose(reply -> held(lease.id(), reply)));
+          }
+          boolean more = hasMore;
+          long end = last;
+          return CompletableFuture.allOf(page.toArray(CompletableFuture[]::new))
+              .thenApply(_ -> page(page, more))
+              .thenCompose(
+                  reply -> // without a lease, callers could not ask for the next page
+                  reply instanceof LeaseReply.Done<Page>(Page found)
+                              && found.hasMore()
+                              && found.leases().isEmpty()
+                          ? list(end, limit)
+                          : CompletableFuture.completedFuture(reply));
+        });
+  }
+
+  /** Returns the leases that still exist. */
+  private static LeaseReply<Page> page(
+      List<CompletableFuture<LeaseReply<Held>>> replies, boolean hasMore) {
+    List<Held> leases = new ArrayList<>();
+    for (CompletableFuture<LeaseReply<Held>> reply : replies) {
+      switch (reply.join()) {
+        case LeaseReply.Done<Held>(Held lease) -> leases.add(lease);
+        case LeaseReply.Failed<Held>(WriteReply.Applied _) -> {} // it has ended meanwhile
+        case LeaseReply.Failed<Held>(WriteReply why) -> {
+          return new LeaseReply.Failed<>(why);
+        }
+      }
+    }
+    return new LeaseReply.Done<>(new Page(leases, hasMore));
+  }
+
+  /**
+   * Returns whether to list the lease. Without an owner, only its keys show that it belongs to a
+   * root. This group cannot judge keys in shards, so it leaves those leases to the caller's guard.
+   */
+  private boolean isVisible(Lease lease, @Nullable Key root) {
+    LeaseOwner owner = lease.owner();
+    if (owner != null && !owner.admits(root, visible)) {
+      return false;
+    }
+    if (visible.isAll()) {
+      return true;
+    }
+    boolean hasKeys = false;
+    for (Key key : machine.leases().keys(lease.id())) {
+      if (visible.contains(key)) {
+        return true;
+      }
+      hasKeys = true;
+    }
+    return (owner == null && root != null)
+        ? !machine.territory().loans().of(lease.id()).isEmpty()
+        : !hasKeys;
+  }
+
+  /** Runs the request once this node has applied everything that was acknowledged before. */
+  private <T> CompletableFuture<LeaseReply<T>> whenFresh(
+      Supplier<CompletableFuture<LeaseReply<T>>> request) {
+    return store
+        .whenReadable(ReadConsistency.LINEARIZABLE)
+        .thenCompose(
+            reached -> reached.refusal() == null ? request.get() : refused(reached.refusal()));
+  }
+
+  private static <T> CompletableFuture<LeaseReply<T>> notFound() {
+    return failed(new WriteReply.Applied(new Outcome.LeaseNotFound()));
+  }
+
+  private static <T> CompletableFuture<LeaseReply<T>> refused(Refusal why) {
+    return failed(new WriteReply.Refused(why));
+  }
+
+  private static <T> CompletableFuture<LeaseReply<T>> failed(WriteReply why) {
+    return CompletableFuture.completedFuture(new LeaseReply.Failed<>(why));
+  }
+}

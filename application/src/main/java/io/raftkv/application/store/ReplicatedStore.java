@@ -1,0 +1,425 @@
+package io.raftkv.application.store;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.kv.KvRequest;
+import io.raftkv.application.api.kv.Leases;
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.PageQuery;
+import io.raftkv.application.api.kv.PageReply;
+import io.raftkv.application.api.kv.RangeDeletion;
+import io.raftkv.application.api.kv.RangeDeletionReply;
+import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.api.kv.ReadFailure;
+import io.raftkv.application.api.kv.ReadReply;
+import io.raftkv.application.lease.LeaseRenewalBatcher;
+import io.raftkv.application.log.GroupCommit;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.PointReadCache;
+import io.raftkv.application.port.log.LeaseRenewer;
+import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.application.shard.rpc.RequestContext;
+import io.raftkv.application.trace.RequestTrace;
+import io.raftkv.application.txn.OrderedTxnValidator;
+import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Fence;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.mvcc.KeySpace;
+import io.raftkv.domain.mvcc.MemoryEstimate;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.state.StateMachine;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The key-value store over the state machine. Writes go through group commit, and reads through the
+ * read gate.
+ */
+public final class ReplicatedStore implements KeyValueStore {
+  private static final CompletableFuture<ReadBarrier.Reached> RECOVERING =
+      CompletableFuture.completedFuture(new ReadBarrier.Reached(Refusal.RECOVERING));
+  private static final ReadFailure MOVED = new ReadFailure.Refused(Refusal.MOVED);
+
+  private final GroupCommit groupCommit;
+  private final ReadGate readGate;
+  private final StateMachine stateMachine;
+  private final PointReadCache cache;
+  private final InstantSource clock;
+  private final Deadlines deadlines;
+  private final Quota quota;
+  private final HistoryThrottle throttle;
+  private final LeaseRenewalBatcher leaseQuestions;
+  private final RequestCounts counts;
+  private final ReplicatedStore base; // this store, or the one that this store is a view of
+  private final @Nullable AuthContext authority;
+  private final @Nullable RequestTrace trace;
+  private final long nextAttempt; // as in Fence
+
+  private volatile boolean open;
+
+  /**
+   * Creates a store whose keys may use any amount of memory, and in which nobody can renew a lease.
+   * The store refuses every request until it is opened.
+   */
+  public ReplicatedStore(
+      GroupCommit groupCommit,
+      ReadGate readGate,
+      StateMachine stateMachine,
+      PointReadCache cache,
+      InstantSource clock) {
+    this(groupCommit, readGate, stateMachine, cache, clock, Long.MAX_VALUE, LeaseRenewer.NONE);
+  }
+
+  /**
+   * Creates a store that refuses every request until it is opened.
+   *
+   * @param quotaBytes the memory that keys and remembered requests may use, as {@link
+   *     MemoryEstimate} counts it; writes in progress when the limit is reached are still applied.
+   *     Requests may take half of it; beyond that, the store takes only writes that it need not
+   *     remember
+   * @param leaseTimes asks the leader about leases
+   */
+  public ReplicatedStore(
+      GroupCommit groupCommit,
+      ReadGate readGate,
+      StateMachine stateMachine,
+      PointReadCache cache,
+      InstantSource clock,
+      long quotaBytes,
+      LeaseRenewer leaseTimes) {
+    this.groupCommit = groupCommit;
+    this.readGate = readGate;
+    this.stateMachine = stateMachine;
+    this.cache = cache;
+    this.clock = clock;
+    this.deadlines = new Deadlines(clock);
+    this.quota = new Quota(stateMachine, quotaBytes);
+    this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock);
+    this.leaseQuestions =
+        new LeaseRenewalBatcher(
+            leaseTimes, groupCommit.deadline(), System::nanoTime, LeaseRenewalBatcher::runLater);
+    this.counts = new RequestCounts();
+    this.base = this;
+    this.authority = null;
+    this.trace = null;
+    this.nextAttempt = Fence.ANY_ATTEMPT;
+  }
+
+  private ReplicatedStore(
+      ReplicatedStore base,
+      @Nullable AuthContext authority,
+      @Nullable RequestTrace trace,
+      long nextAttempt) {
+    this.groupCommit = base.groupCommit;
+    this.readGate = base.readGate;
+    this.stateMachine = base.stateMachine;
+    this.cache = base.cache;
+    this.clock = base.clock;
+    this.deadlines = base.deadlines;
+    this.quota = base.quota;
+    this.throttle = base.throttle;
+    this.leaseQuestions = base.leaseQuestions;
+    this.counts = base.counts;
+    this.base = base;
+    this.authority = authority;
+    this.trace = trace;
+    this.nextAttempt = nextAttempt;
+  }
+
+  /** Sets the memory that keys and remembered requests may use from now on. */
+  public void limit(long quotaBytes) {
+    quota.bytes(quotaBytes);
+  }
+
+  /** Sets the memory that the other replicas have for keys and remembered requests. */
+  public void limitByPeers(long quotaBytes) {
+    quota.ofPeers(quotaBytes);
+  }
+
+  /** Starts to serve requests. Call this method once the log has been read to its end. */
+  public void open() {
+    base.open = true;
+  }
+
+  /**
+   * Returns whether the store serves requests. After a restore from a backup, the store waits until
+   * its revisions have skipped those that clients may know from before.
+   */
+  public boolean isOpen() {
+    return base.open && !stateMachine.view().restored();
+  }
+
+  /**
+   * Returns a view of the store for one caller. Its writes carry the caller's authority and trace.
+   */
+  public ReplicatedStore forCaller(Caller caller) {
+    return forSender(RequestContext.of(caller));
+  }
+
+  /** Works as {@link #forCaller}. */
+  public ReplicatedStore forSender(RequestContext sender) {
+    return sender.authority() == null && !sender.trace().isFromClient()
+        ? base
+        : new ReplicatedStore(base, sender.authority(), sender.trace(), Fence.ANY_ATTEMPT);
+  }
+
+  /** Works as {@link #forCaller}, for a sender that has chosen this group by a table of shards. */
+  public ReplicatedStore forSender(RequestContext sender, long nextAttempt) {
+    return new ReplicatedStore(base, sender.authority(), sender.trace(), nextAttempt);
+  }
+
+  /** Returns the memory that the keys may still take, in bytes. */
+  public long roomBytes() {
+    return Math.max(0, quota.room());
+  }
+
+  CompletableFuture<WriteReply> submit(Command command, @Nullable RequestId id) {
+    boolean isFenced = id != null && stateMachine.territory().requiresFences();
+    Fence fence = isFenced ? new Fence(nextAttempt, null) : null;
+    return throttle.submit(authority, command, () -> submit(command, id, fence));
+  }
+
+  private CompletableFuture<WriteReply> submit(
+      Command command, @Nullable RequestId id, @Nullable Fence fence) {
+    if (!isOpen()) {
+      return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.RECOVERING));
+    }
+    Command once = id == null ? command : new Command.Idempotent(id, command, fence);
+    Command sent = authority == null ? once : new Command.Authenticated(authority, once);
+
+    if (!quota.hasRoomFor(command)) {
+      counts.refusedForRoom.increment();
+      return CompletableFuture.completedFuture(new WriteReply.Refused(Refusal.STORE_FULL));
+    }
+    if (id != null && !quota.hasRoomForRequest(authority, id)) {
+      return CompletableFuture.completedFuture(
+          new WriteReply.Applied(new Outcome.TooManyClients()));
+    }
+    return groupCommit.submit(sent, trace);
+  }
+
+  CompletableFuture<ReadBarrier.Reached> whenReadable(ReadConsistency consistency) {
+    return isOpen() ? readGate.whenReadable(consistency) : RECOVERING;
+  }
+
+  /**
+   * Waits until this node has applied the writes whose outcomes it knows. That needs no leader if
+   * the node has their entries, and knows that they are committed.
+   */
+  CompletableFuture<ReadBarrier.Reached> whenApplied() {
+    CompletableFuture<ReadBarrier.Reached> applied = whenReadable(ReadConsistency.STALE);
+    if (!applied.isDone()) {
+      var _ = whenReadable(ReadConsistency.LINEARIZABLE); // the leader then tells what is committed
+    }
+    return applied;
+  }
+
+  /** Works as {@link #whenReadable}, and also waits for transactions over several shards. */
+  private CompletableFuture<ReadBarrier.Reached> whenSettled(
+      ReadConsistency consistency, List<KeyRange> ranges) {
+    CompletableFuture<ReadBarrier.Reached> barrier = whenReadable(consistency);
+    return consistency == ReadConsistency.STALE
+        ? barrier
+        : barrier.thenCompose(
+            reached ->
+                reached.refusal() != null || stateMachine.territory().claims().isQuiet()
+                    ? barrier
+                    : new IntentWait(stateMachine, ranges, groupCommit.deadline()).begin());
+  }
+
+  @Override
+  public <R> CompletableFuture<R> execute(KvRequest<R> request) {
+    return switch (request) {
+      case KvRequest.Get get -> request.futureOf(get, readKey(get));
+      case KvRequest.Scan scan -> request.futureOf(scan, readPage(scan.query()));
+      case KvRequest.Put put -> {
+        counts.puts.increment();
+        yield request.futureOf(put, submit(put.put(), put.id()));
+      }
+      case KvRequest.Delete delete -> {
+        counts.deletes.increment();
+        Command command = new Command.Delete(delete.key(), delete.precondition());
+        yield request.futureOf(delete, submit(command, delete.id()));
+      }
+      case KvRequest.Batch batch -> {
+        counts.add(batch.changes());
+        yield request.futureOf(batch, submit(new Command.Batch(batch.changes()), batch.id()));
+      }
+      case KvRequest.SetTimeToLive set -> {
+        Command command = new Command.SetDeadline(set.key(), deadlines.after(set.timeToLive()));
+        yield request.futureOf(set, submit(command, set.id()));
+      }
+      case KvRequest.Txn txn -> request.futureOf(txn, txnWrites(txn.id()).run(txn.transaction()));
+      case KvRequest.OrderedTxn txn ->
+          request.futureOf(txn, runOrdered(txn.transaction(), txn.id()));
+      case KvRequest.DeleteRange delete ->
+          request.futureOf(delete, deleteInSteps(delete.deletion(), delete.id()));
+      case KvRequest.Compact compact ->
+          request.futureOf(
+              compact,
+              submit(new Command.Compact(compact.revision()), null).thenCompose(this::appliedHere));
+      case KvRequest.BumpRevision bump ->
+          request.futureOf(bump, submit(new Command.BumpRevision(bump.above()), null));
+    };
+  }
+
+  private TxnWrites txnWrites(@Nullable RequestId id) {
+    return new TxnWrites(this, stateMachine, counts, authority, id);
+  }
+
+  private CompletableFuture<OrderedTxnReply> runOrdered(
+      OrderedTransaction transaction, @Nullable RequestId id) {
+    OrderedTxnReply.Fault fault = OrderedTxnValidator.fault(transaction);
+    if (fault != null) {
+      return CompletableFuture.completedFuture(new OrderedTxnReply.Invalid(fault));
+    }
+    return transaction.onlyReads()
+        ? ReadOnlyTxn.reply(this, stateMachine, transaction)
+        : txnWrites(id).run(transaction);
+  }
+
+  private CompletableFuture<RangeDeletionReply> deleteInSteps(
+      RangeDeletion deletion, @Nullable RequestId id) {
+    return new ChunkedDelete(
+            deletion, command -> submitStep(command, id, deletion.partOf()), this::readPage)
+        .begin()
+        .thenApply(counts::counted);
+  }
+
+  /** Proposes a step of a deletion. That of a part has a fence as soon as all nodes know fences. */
+  private CompletableFuture<WriteReply> submitStep(
+      Command step, @Nullable RequestId id, @Nullable RequestId partOf) {
+    if (partOf == null) {
+      return submit(step, id);
+    }
+    return submit(step, id, new Fence(nextAttempt, partOf))
+        .thenCompose(
+            reply ->
+                reply.equals(new WriteReply.Refused(Refusal.UPGRADING))
+                    ? submit(step, id)
+                    : CompletableFuture.completedFuture(reply));
+  }
+
+  /**
+   * Returns the reply to a compaction once this node has applied it, too. Otherwise a watch that
+   * the caller opens next at a follower could begin before the compaction, and would never end.
+   */
+  private CompletableFuture<WriteReply> appliedHere(WriteReply reply) {
+    return reply instanceof WriteReply.Applied
+        ? whenReadable(ReadConsistency.LINEARIZABLE).handle((_, _) -> reply)
+        : CompletableFuture.completedFuture(reply);
+  }
+
+  @Override
+  public Deadlines deadlines() {
+    return deadlines;
+  }
+
+  @Override
+  public Leases leases() {
+    return new ReplicatedLeases(
+        this, stateMachine, leaseQuestions, clock, authority, KeyRanges.ALL);
+  }
+
+  private CompletableFuture<ReadReply> readKey(KvRequest.Get get) {
+    counts.gets.increment();
+    boolean isNow = get.revision() == KvRequest.Get.NOW;
+    CompletableFuture<ReadBarrier.Reached> barrier =
+        isNow
+            ? whenSettled(get.consistency(), List.of(KeyRange.of(get.key())))
+            : whenReadable(get.consistency());
+    return barrier.thenApply(
+        reached -> {
+          if (reached.refusal() != null) {
+            return get.refused(reached.refusal());
+          }
+          return isNow ? newest(get.key()) : versionAt(get.key(), get.revision());
+        });
+  }
+
+  /** Reads the current value. Needs no lock, and no write waits for it. */
+  private ReadReply newest(Key key) {
+    while (true) {
+      AppliedState view = stateMachine.view();
+      KeySpace keySpace = stateMachine.keySpace(); // read after the view: an install may replace it
+      VersionedValue newest = cache.get(key, keySpace::newest);
+      VersionedValue versioned = newest == null ? null : newest.at(view.revision());
+      if (!stateMachine.territory().holds(key)) {
+        return MOVED;
+      }
+      if (keySpace.floor() <= view.revision()) {
+        return replyOf(versioned, view);
+      }
+      // Compaction has passed this view, so a newer view exists already.
+    }
+  }
+
+  private ReadReply versionAt(Key key, long revision) {
+    AppliedState view = stateMachine.view();
+    KeySpace keySpace = stateMachine.keySpace();
+    if (revision > view.revision()) {
+      return stateMachine.territory().holds(key) ? new ReadFailure.NotYet(view.revision()) : MOVED;
+    }
+    VersionedValue newest = keySpace.newest(key);
+    VersionedValue versioned = newest == null ? null : newest.at(revision);
+    long floor = keySpace.floor();
+    if (!stateMachine.territory().holds(key)) {
+      return MOVED;
+    }
+    return revision < floor ? new ReadFailure.Compacted(floor) : replyOf(versioned, view);
+  }
+
+  private static ReadReply replyOf(@Nullable VersionedValue versioned, AppliedState view) {
+    return versioned == null || versioned.isTombstone()
+        ? new ReadReply.NotFound(view.revision())
+        : new ReadReply.Found(versioned, view.revision());
+  }
+
+  private CompletableFuture<PageReply> readPage(PageQuery query) {
+    return whenSettled(query.consistency(), query.revision() == 0 ? query.ranges() : List.of())
+        .thenApply(
+            reached ->
+                reached.refusal() == null
+                    ? PageScan.run(stateMachine, query)
+                    : new ReadFailure.Refused(reached.refusal()));
+  }
+
+  /** Returns the number of writes since the start that were refused because the store was full. */
+  public long refusedForRoom() {
+    return counts.refusedForRoom.sum();
+  }
+
+  /** Returns the current revision. */
+  public long revision() {
+    return stateMachine.view().revision();
+  }
+
+  /** Returns the counters since the start, and the current sizes. */
+  public StoreStatistics statistics() {
+    AppliedState view = stateMachine.view();
+    return new StoreStatistics(
+        counts.gets.sum(),
+        counts.puts.sum(),
+        counts.deletes.sum(),
+        view.keys(),
+        quota.used(),
+        quota.bytes(),
+        view.revision(),
+        view.appliedIndex(),
+        view.hash().hex(),
+        cache.statistics());
+  }
+}

@@ -1,0 +1,43 @@
+package io.raftkv.application.txn;
+
+import io.raftkv.application.api.kv.OrderedTransaction;
+import io.raftkv.application.api.kv.OrderedTxnReply;
+import io.raftkv.application.api.kv.Transaction;
+import io.raftkv.application.api.kv.TxnReply;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.mvcc.KeySpace;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The commands and results of transactions, for those that no single group applies. */
+public final class TxnReplies {
+  private TxnReplies() {}
+
+  /** Returns why the transaction is not valid, or null if it is. */
+  public static OrderedTxnReply.@Nullable Fault fault(OrderedTransaction transaction) {
+    return OrderedTxnValidator.fault(transaction);
+  }
+
+  /** Returns the command of a valid transaction. */
+  public static Command command(OrderedTransaction transaction) {
+    return new Command.OrderedTxn(
+        OrderedTxnValidator.branches(transaction), OrderedTransaction.KEYS_MAX);
+  }
+
+  /**
+   * Returns the results of a transaction.
+   *
+   * @param keys the keys before and after the transaction; null if they are no longer known
+   */
+  public static TxnReply reply(
+      Transaction transaction, Outcome.TxnApplied applied, @Nullable KeySpace keys) {
+    return new TxnResults(transaction, applied).reply(keys);
+  }
+
+  /** Returns the results of an ordered transaction in the same way. */
+  public static OrderedTxnReply reply(
+      OrderedTransaction transaction, Outcome.OrderedTxnApplied applied, @Nullable KeySpace keys) {
+    return Objects.requireNonNull(OrderedResults.of(transaction, applied, keys, Integer.MAX_VALUE));
+  }
+}

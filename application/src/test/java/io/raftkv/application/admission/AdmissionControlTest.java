@@ -1,0 +1,211 @@
+package io.raftkv.application.admission;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import io.raftkv.application.api.Caller;
+import io.raftkv.application.api.Origin;
+import io.raftkv.application.api.Refusal;
+import io.raftkv.application.api.auth.AccessControl;
+import io.raftkv.application.api.auth.AuthReply;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.api.kv.KeyValueStore;
+import io.raftkv.application.api.lock.Locks;
+import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.port.auth.RateLimiter;
+import io.raftkv.application.problem.Problem;
+import io.raftkv.domain.access.Action;
+import io.raftkv.domain.access.Actor;
+import io.raftkv.domain.access.Credential;
+import io.raftkv.domain.access.Decision;
+import io.raftkv.domain.access.Denial;
+import io.raftkv.domain.access.Principal;
+import io.raftkv.domain.access.Rights;
+import io.raftkv.domain.access.Role;
+import io.raftkv.domain.access.Scope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+final class AdmissionControlTest {
+  private static final Origin ORIGIN = Origin.of("10.0.0.7", false, "r");
+  private static final UUID USER = new UUID(1, 2);
+  private static final Action ACTION = Action.READ_KEYS;
+
+  /** The steps that the entrance has made, in order. */
+  private final List<String> steps = new ArrayList<>();
+
+  private final ScriptedAccess access = new ScriptedAccess();
+  private long waitNanos;
+  private final AdmissionControl entrance =
+      new AdmissionControl(
+          access,
+          client -> {
+            steps.add("count " + client);
+            return waitNanos;
+          });
+
+  private static AuthReply known(long directoryRevision) {
+    Principal ann =
+        new Principal(
+            new Actor(USER, new Credential.Certificate()),
+            "ann",
+            Scope.ALL,
+            Rights.of(Role.READ, Scope.ALL),
+            false);
+    return new AuthReply.Admitted(new Caller.Known(ann, directoryRevision, Long.MAX_VALUE, ORIGIN));
+  }
+
+  private final class ScriptedAccess implements AccessControl {
+    AuthReply reply = known(1);
+    Decision decision = Decision.ALLOWED;
+
+    @Override
+    public boolean hasAccounts() {
+      return true;
+    }
+
+    @Override
+    public boolean isEnabled() {
+      return true;
+    }
+
+    @Override
+    public AuthReply authenticate(Credentials credentials, Origin origin) {
+      steps.add("identify");
+      return reply;
+    }
+
+    @Override
+    public AuthReply authenticateFresh(Credentials credentials, Origin origin) {
+      steps.add("identify by the newest directory");
+      return reply;
+    }
+
+    @Override
+    public AuthReply confirm(Caller caller, Action action) {
+      steps.add("confirm");
+      return reply;
+    }
+
+    @Override
+    public Decision permit(Caller caller, Action action, String object) {
+      steps.add("judge " + object);
+      return decision;
+    }
+
+    @Override
+    public KeyValueStore store(Caller caller) {
+      throw new AssertionError(caller);
+    }
+
+    @Override
+    public Watches watches(Caller caller) {
+      throw new AssertionError(caller);
+    }
+
+    @Override
+    public Locks locks(Caller caller) {
+      throw new AssertionError("not used");
+    }
+  }
+
+  private Admission admit(Action action) {
+    return entrance.admit(Credentials.NONE, ORIGIN, action, "GET /");
+  }
+
+  private void assertSteps(String... expected) {
+    assertEquals(List.of(expected), steps);
+    steps.clear();
+  }
+
+  private static String refusal(Admission admission) {
+    return assertInstanceOf(Admission.Refused.class, admission).why().code();
+  }
+
+  @Test
+  void identifiesCountsAndJudgesInThisOrder() {
+    assertInstanceOf(Admission.Granted.class, admit(ACTION));
+    assertSteps("identify", "count user:" + USER, "judge GET /");
+    assertInstanceOf(Admission.Granted.class, admit(Action.MANAGE_CLUSTER));
+    assertSteps("identify by the newest directory", "count user:" + USER, "judge GET /");
+  }
+
+  @Test
+  void judgesACompleteRequestOnce() {
+    Admission.Granted identified =
+        assertInstanceOf(
+            Admission.Granted.class,
+            entrance.identify(Credentials.NONE, ORIGIN, Action.MANAGE_CLUSTER, "/Cluster/Join"));
+    assertSteps("identify", "count user:" + USER);
+    assertSame(identified, identified.confirm());
+    assertSteps("confirm", "judge /Cluster/Join");
+  }
+
+  @Test
+  void judgesAgainOnlyIfTheDirectoryHasChanged() {
+    Admission.Granted admitted = assertInstanceOf(Admission.Granted.class, admit(ACTION));
+    steps.clear();
+    assertSame(admitted, admitted.confirm());
+    assertSteps("confirm");
+    access.reply = known(2);
+    access.decision = new Decision.Denied(Denial.ROLE);
+    assertEquals("forbidden", refusal(admitted.confirm()));
+    assertSteps("confirm", "judge GET /");
+    access.reply = new AuthReply.Rejected("the token was revoked");
+    assertEquals("unauthenticated", refusal(admitted.confirm()));
+    assertSteps("confirm", "count ip:10.0.0.7");
+  }
+
+  @Test
+  void continuesWhenTheReplyIsThere() {
+    CompletableFuture<AuthReply> later = new CompletableFuture<>();
+    access.reply = new AuthReply.Later(later);
+    Admission.Later waiting = assertInstanceOf(Admission.Later.class, admit(ACTION));
+    assertSame(later, waiting.reply());
+    assertSteps("identify");
+    assertEquals(
+        "recovering", refusal(waiting.next().apply(new AuthReply.Unavailable(Refusal.RECOVERING))));
+    assertInstanceOf(Admission.Granted.class, waiting.next().apply(known(1)));
+    assertSteps("count user:" + USER, "judge GET /");
+  }
+
+  @Test
+  void countsClientsWithoutAUserByTheirAddress() {
+    assertNull(entrance.count(ORIGIN));
+    access.reply = new AuthReply.Rejected("no credential was sent");
+    assertEquals("unauthenticated", refusal(admit(ACTION)));
+    assertSteps("count ip:10.0.0.7", "identify", "count ip:10.0.0.7");
+  }
+
+  @Test
+  void refusesClientsThatSendTooMuch() {
+    waitNanos = 1_000_000_001;
+    Problem excess = entrance.count(ORIGIN);
+    assertNotNull(excess);
+    assertEquals("2", excess.details().get("retry_after_seconds"));
+    assertEquals("rate_limited", refusal(admit(ACTION)));
+    access.reply = new AuthReply.Rejected("no credential was sent");
+    assertEquals("rate_limited", refusal(admit(ACTION)));
+    assertEquals("rate_limited", refusal(entrance.refuse(excess, ORIGIN, ACTION, "GET /")));
+    access.reply = known(1);
+    assertInstanceOf(
+        Admission.Granted.class,
+        entrance.unlimited().admit(Credentials.NONE, ORIGIN, ACTION, "GET /metrics"));
+  }
+
+  @Test
+  void recordsWhatAnApiRefuses() {
+    Problem why = new Problem(Problem.Kind.UNAUTHENTICATED, "wrong_token", "it is the wrong token");
+    assertEquals("wrong_token", refusal(entrance.refuse(why, ORIGIN, ACTION, "POST /join")));
+    assertSteps("count ip:10.0.0.7", "judge POST /join");
+    AdmissionControl unlimited = new AdmissionControl(access, RateLimiter.NONE);
+    assertNull(unlimited.count(ORIGIN));
+    assertSteps();
+  }
+}

@@ -1,0 +1,146 @@
+package io.raftkv.application.budget;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.application.api.watch.Watch;
+import io.raftkv.application.api.watch.WatchQuery;
+import io.raftkv.application.api.watch.WatchSignal;
+import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.mvcc.Changes;
+import io.raftkv.domain.mvcc.KeyChange;
+import io.raftkv.domain.mvcc.VersionedValue;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The events that clients have not read stay within one budget for the node. */
+final class WatchBufferTest {
+  private static final int LARGE = 100_000;
+
+  private final List<Runnable> tasks = new ArrayList<>();
+  private long nanos;
+  private final WatchBudget budget = new WatchBudget(2 * LARGE, () -> nanos, tasks::add, () -> {});
+
+  /** A stream with one watch, whose transport is full after each signal until the client reads. */
+  private final class Client implements Watcher, Watch {
+    final List<WatchSignal> told = new ArrayList<>();
+    boolean hasRead = true;
+    boolean isDisconnected;
+    Watcher source = this; // the watcher to which the store reports
+
+    Client() {
+      var _ =
+          new WatchBuffer(budget, () -> hasRead, () -> isDisconnected = true)
+              .open(
+                  (_, watcher) -> {
+                    source = watcher;
+                    return this;
+                  },
+                  new WatchQuery(KeyRange.ALL, Set.of(), 0, 0, false, Duration.ZERO),
+                  false,
+                  this);
+    }
+
+    Client tell(WatchSignal signal) {
+      source.next(signal);
+      source.pause();
+      return this;
+    }
+
+    @Override
+    public boolean isReady() {
+      return hasRead;
+    }
+
+    @Override
+    public void next(WatchSignal signal) {
+      told.add(signal);
+      hasRead = signal instanceof WatchSignal.Changed ? false : hasRead;
+    }
+
+    @Override
+    public void ready() {
+      tasks.add(source::pause);
+    }
+
+    @Override
+    public void askProgress() {}
+
+    @Override
+    public void cancel() {}
+  }
+
+  private static WatchSignal change(long revision, int bytes) {
+    VersionedValue now = VersionedValue.copy(Value.of("x".repeat(bytes)), 1, 1, revision, 0, 0);
+    List<KeyChange> all = List.of(new KeyChange(KeyChange.Kind.PUT, Key.of("a"), now, false, null));
+    return new WatchSignal.Changed(new Changes(revision, 1, 1, 0, all), all);
+  }
+
+  private void run() {
+    for (int round = 0; round < 3; round++) {
+      List<Runnable> due = List.copyOf(tasks);
+      tasks.clear();
+      due.forEach(Runnable::run);
+    }
+  }
+
+  private List<Client> clients(int count, WatchSignal signal) {
+    return Stream.generate(() -> new Client().tell(signal)).limit(count).toList();
+  }
+
+  @Test
+  void largeEventsWaitForMemoryAndSmallOnesDoNot() {
+    WatchSignal large = change(1, LARGE);
+    List<Client> first = clients(2, large);
+    Client third = new Client().tell(large).tell(new WatchSignal.Progress(1));
+    run();
+    assertEquals(List.of(), third.told);
+    assertFalse(third.source.isReady());
+    assertEquals(1, new Client().tell(change(1, 10)).told.size());
+
+    first.getFirst().hasRead = true;
+    run();
+    assertEquals(List.of(large), third.told);
+    third.hasRead = true;
+    third.source.pause();
+    assertEquals(List.of(large, new WatchSignal.Progress(1)), third.told);
+    assertFalse(first.getLast().isDisconnected);
+  }
+
+  @Test
+  void aClientThatDoesNotReadIsDisconnectedOnlyWhileTheMemoryIsTaken() {
+    Client stalled = new Client().tell(change(1, LARGE));
+    nanos += Duration.ofMinutes(1).toNanos();
+    run();
+    assertFalse(stalled.isDisconnected);
+    List<Client> later = clients(2, change(2, LARGE));
+    run();
+    assertTrue(stalled.isDisconnected);
+    assertTrue(later.stream().allMatch(one -> one.told.size() == 1 && !one.isDisconnected));
+  }
+
+  @Test
+  void fullTransportsCountEvenIfTheirEventsAreSmall() {
+    List<Client> all = clients(10, change(1, 10));
+    all.forEach(client -> assertFalse(client.source.isReady()));
+    nanos += Duration.ofMinutes(1).toNanos();
+    run();
+    assertEquals(3, all.stream().filter(client -> !client.isDisconnected).count());
+  }
+
+  @Test
+  void aCompactedWatchNamesTheFirstRevisionThatWasHeldBack() {
+    var _ = clients(2, change(1, LARGE));
+    Client waiting = new Client().tell(change(5, LARGE));
+    waiting.source.next(new WatchSignal.Compacted(6, 9));
+    assertEquals(List.of(new WatchSignal.Compacted(5, 9)), waiting.told);
+  }
+}

@@ -1,0 +1,217 @@
+package io.raftkv.testkit.shard;
+
+import io.raftkv.application.api.admin.StoreStatistics;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.group.GroupOptions;
+import io.raftkv.application.lease.LeaseExpirer;
+import io.raftkv.application.log.CommitOptions;
+import io.raftkv.application.port.PointReadCache;
+import io.raftkv.application.port.log.AppendReply;
+import io.raftkv.application.shard.ShardServer;
+import io.raftkv.application.shard.routing.LocalReplicas;
+import io.raftkv.application.shard.routing.ShardClient;
+import io.raftkv.application.shard.rpc.ShardTransport;
+import io.raftkv.application.shard.watch.RangeFeedServer;
+import io.raftkv.application.standalone.StandaloneCluster;
+import io.raftkv.application.standalone.StandaloneReplication;
+import io.raftkv.application.watch.WatchObserver;
+import io.raftkv.domain.command.CommandBatch;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.VersionedValue;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The groups of a node without peers, whose logs are in memory. */
+public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
+  private static final long FIRST = 0;
+
+  private final ShardClient distant;
+  private final ShardServer reception;
+  private final Map<Long, LaggingLog> logs = new ConcurrentHashMap<>();
+  private final boolean hasShards;
+  private final Map<Long, Group> groups = new ConcurrentHashMap<>();
+  private final Map<Long, List<CommandBatch>> disks;
+  private final ScheduledExecutorService watching = thread("test-watches");
+  private final ScheduledExecutorService ticks = thread("test-ticks");
+
+  /** Creates a node that has all shards. */
+  InMemoryGroups() {
+    this("n1", new ConcurrentHashMap<>(), ShardTransport.NONE, LaggingLog.UP_TO_DATE);
+  }
+
+  /** Creates a node that shares only the first group with the other one, and asks it for shards. */
+  InMemoryGroups(InMemoryGroups other) {
+    this(other, network -> network);
+  }
+
+  /** Creates such a node whose way to the other one has faults. */
+  public InMemoryGroups(InMemoryGroups other, UnaryOperator<ShardTransport> faults) {
+    this(other, faults, LaggingLog.UP_TO_DATE);
+  }
+
+  /**
+   * Creates such a node that has applied only some entries of the first group. It catches up when
+   * it reads or writes that group, and not by itself.
+   */
+  InMemoryGroups(InMemoryGroups other, UnaryOperator<ShardTransport> faults, int entries) {
+    this("n2", other.disks, faults.apply((_, visit, _) -> other.reception.answer(visit)), entries);
+  }
+
+  private InMemoryGroups(
+      String nodeId, Map<Long, List<CommandBatch>> disks, ShardTransport neighbours, int entries) {
+    this.disks = disks;
+    this.distant = new ShardClient(this, nodeId, neighbours);
+    this.reception = new ShardServer(this, new RangeFeedServer(this, watching));
+    this.hasShards = nodeId.equals("n1");
+    groups.put(FIRST, open(FIRST, entries));
+    if (entries != LaggingLog.UP_TO_DATE) {
+      return;
+    }
+    var _ = ticks.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.MILLISECONDS);
+    long period = LeaseExpirer.PERIOD.toMillis();
+    var _ =
+        ticks.scheduleAtFixedRate(
+            () -> groups.values().forEach(group -> group.leaseClock().tick()),
+            period,
+            period,
+            TimeUnit.MILLISECONDS);
+  }
+
+  private static ScheduledExecutorService thread(String name) {
+    return Executors.newSingleThreadScheduledExecutor(
+        task -> Thread.ofPlatform().name(name).daemon().unstarted(task));
+  }
+
+  /** Opens the groups of new shards, and forgets those that have ended. */
+  private void look() {
+    if (!hasShards) {
+      logs.values().forEach(LaggingLog::catchUp);
+      return;
+    }
+    Objects.requireNonNull(logs.get(FIRST)).catchUp(); // the other node writes to it, too
+    var shards = first().stateMachine().territory().shards();
+    shards.forEach(
+        shard -> groups.computeIfAbsent(shard.id(), id -> open(id, LaggingLog.UP_TO_DATE)));
+    groups.keySet().removeIf(id -> id != FIRST && shards.stream().noneMatch(s -> s.id() == id));
+  }
+
+  /**
+   * Restarts a group, which has not applied its whole log afterwards.
+   *
+   * @param entries how many entries it has applied
+   */
+  void restart(long shardId, int entries) {
+    groups.put(shardId, open(shardId, entries));
+  }
+
+  /** Returns the number of entries in the group's log. */
+  int entries(long shardId) {
+    return Objects.requireNonNull(disks.get(shardId)).size();
+  }
+
+  private Group open(long id, int entries) {
+    LaggingLog log =
+        new LaggingLog(disks.computeIfAbsent(id, _ -> new CopyOnWriteArrayList<>()), entries);
+    logs.put(id, log);
+    Group group =
+        new Group(
+            new GroupOptions(
+                new Retention(100_000, 1 << 26),
+                new CommitOptions(
+                    true, 100, 1 << 20, Duration.ZERO, 10_000, 1 << 26, Duration.ofSeconds(30)),
+                Long.MAX_VALUE),
+            state ->
+                log.replication(
+                    new StandaloneReplication(
+                        log,
+                        new StandaloneCluster("n1", "1", state, () -> null, () -> null),
+                        InstantSource.system())),
+            new Uncached(),
+            InstantSource.system(),
+            watching,
+            WatchObserver.NONE);
+    try {
+      var _ = group.start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    log.started();
+    group.store().open();
+    group.watches().start();
+    return group;
+  }
+
+  @Override
+  public Group first() {
+    return Objects.requireNonNull(groups.get(FIRST));
+  }
+
+  @Override
+  public @Nullable Group of(long shardId) {
+    return groups.get(shardId);
+  }
+
+  /** Makes the log of an open group fail; see {@link LaggingLog#fault}. */
+  public void fail(long id, Function<CommandBatch, @Nullable AppendReply> fault) {
+    Objects.requireNonNull(logs.get(id)).fault = fault;
+  }
+
+  /** Gives an open group its quorum, or takes it away. */
+  public void quorum(long id, boolean has) {
+    Objects.requireNonNull(logs.get(id)).hasQuorum = has;
+  }
+
+  @Override
+  public int entryBytesMax() {
+    return 3 << 19;
+  }
+
+  @Override
+  public ShardClient distant() {
+    return distant;
+  }
+
+  @Override
+  public ScheduledExecutorService waiting() {
+    return ticks;
+  }
+
+  ScheduledExecutorService watching() {
+    return watching;
+  }
+
+  @Override
+  public void close() {
+    ticks.shutdownNow();
+    watching.shutdownNow();
+  }
+
+  private static final class Uncached implements PointReadCache {
+    @Override
+    public @Nullable VersionedValue get(Key key, Function<Key, @Nullable VersionedValue> load) {
+      return load.apply(key);
+    }
+
+    @Override
+    public void changed(Key key, VersionedValue newest) {}
+
+    @Override
+    public StoreStatistics.Cache statistics() {
+      return new StoreStatistics.Cache(0, 0, 0, 0);
+    }
+  }
+}

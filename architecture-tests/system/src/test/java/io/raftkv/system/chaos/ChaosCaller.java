@@ -1,0 +1,82 @@
+package io.raftkv.system.chaos;
+
+import io.raftkv.application.syntax.GoDuration;
+import io.raftkv.history.HistoryRecorder;
+import io.raftkv.system.chaos.KeyExchange.Ending;
+import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.NodeResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the requests of one client to random nodes, and counts their outcomes. Not thread-safe. */
+final class ChaosCaller {
+  private static final Duration DEADLINE = Duration.ofSeconds(3);
+
+  private final List<ClusterNode> nodes;
+  private final HistoryRecorder clock;
+  private final ChaosTally tally;
+  private final SplittableRandom random;
+
+  ChaosCaller(
+      List<ClusterNode> nodes, HistoryRecorder clock, ChaosTally tally, SplittableRandom random) {
+    this.nodes = List.copyOf(nodes);
+    this.clock = clock;
+    this.tally = tally;
+    this.random = random;
+  }
+
+  /** An answer, with a time before the request was sent and a time after the answer arrived. */
+  record Timed(long invokedNanos, long returnedNanos, NodeResponse answer) {
+    /** Returns whether the answer has this error code. */
+    boolean is(String code) {
+      return answer.code().equals(code);
+    }
+
+    /** Returns the remaining time of a lease that the answer states. */
+    long remainingNanos() throws IOException {
+      String remaining = answer.json().text("remaining");
+      return GoDuration.parse(remaining)
+          .orElseThrow(() -> new IOException("no duration: " + remaining))
+          .toNanos();
+    }
+  }
+
+  /** Returns the time of the history's clock. */
+  long nanos() {
+    return clock.nanos();
+  }
+
+  /**
+   * Sends a request, and returns the answer if it has one of the statuses that the client expects.
+   * Returns null if no answer came, or one that promises nothing.
+   */
+  @Nullable Timed call(String method, String target, String body, Integer... expected) {
+    ClusterNode node = nodes.get(random.nextInt(nodes.size()));
+    long invoked = clock.nanos();
+    NodeResponse answer;
+    try {
+      answer = node.client().within(DEADLINE).call(method, target, body);
+    } catch (IOException e) {
+      tally.count(node.name(), KeyExchange.failed(e));
+      return null;
+    }
+    if (List.of(expected).contains(answer.status())) {
+      tally.add("answered about leases");
+      return new Timed(invoked, clock.nanos(), answer);
+    }
+    if (answer.status() == 503) {
+      tally.count(node.name(), KeyExchange.unavailable(answer));
+    } else {
+      tally.count(node.name(), new Ending.Unexpected(answer));
+    }
+    return null;
+  }
+
+  /** Records an answer that breaks the API's contract. */
+  void breach(String what, Timed timed) {
+    tally.breach(what + ": " + timed);
+  }
+}

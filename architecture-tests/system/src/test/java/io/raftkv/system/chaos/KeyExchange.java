@@ -1,0 +1,201 @@
+package io.raftkv.system.chaos;
+
+import io.raftkv.domain.command.Precondition;
+import io.raftkv.history.Call;
+import io.raftkv.history.Reply;
+import io.raftkv.system.harness.NodeClient;
+import io.raftkv.system.harness.NodeResponse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the calls of a history as HTTP requests, and translates the answers into replies. */
+public final class KeyExchange {
+  /** The codes with status 503 that promise that this request changed nothing, and never will. */
+  private static final Set<String> REFUSALS =
+      Set.of(
+          "overloaded",
+          "no_leader",
+          "disk_full",
+          "log_stalled",
+          "log_failed",
+          "timeout",
+          "recovering",
+          "removed",
+          "diverged",
+          "outdated",
+          "upgrading",
+          "shutting_down",
+          "keys_moving",
+          "too_many_clients");
+
+  private static final String UNKNOWN = "outcome_unknown";
+
+  private KeyExchange() {}
+
+  /** Returns whether an answer with this code promises that nothing was done. */
+  public static boolean isRefusal(String code) {
+    return REFUSALS.contains(code);
+  }
+
+  /** The outcome of a call. */
+  public sealed interface Ending {
+    /** The call was done, or its condition did not hold. */
+    record Answered(Reply reply) implements Ending {}
+
+    /** The call was not done, and never will be. */
+    record Refused(String code) implements Ending {}
+
+    /** The call may have been done, or may still be done later. */
+    record Unknown(String why) implements Ending {}
+
+    /** The contract does not allow the answer. It is unknown whether the call was done. */
+    record Unexpected(NodeResponse answer) implements Ending {}
+  }
+
+  /**
+   * Sends the call and returns its outcome.
+   *
+   * @param idempotencyKey the value of the header, or an empty text for none
+   */
+  public static Ending send(NodeClient client, String key, Call call, String idempotencyKey) {
+    try {
+      return ending(call, answer(client, key, call, idempotencyKey));
+    } catch (IOException e) {
+      return failed(e);
+    }
+  }
+
+  /** Returns the outcome of a request without an answer. */
+  static Ending failed(IOException e) {
+    return NodeClient.neverSent(e)
+        ? new Ending.Refused("not_connected")
+        : new Ending.Unknown(e.getClass().getSimpleName());
+  }
+
+  /** Returns the outcome that an answer with status 503 states. */
+  static Ending unavailable(NodeResponse answer) {
+    return answer.code().equals(UNKNOWN)
+        ? new Ending.Unknown(UNKNOWN)
+        : isRefusal(answer.code())
+            ? new Ending.Refused(answer.code())
+            : new Ending.Unexpected(answer);
+  }
+
+  private static NodeResponse answer(
+      NodeClient client, String key, Call call, String idempotencyKey) throws IOException {
+    String target = "/keys/" + key;
+    return switch (call) {
+      case Call.Read _ -> client.get(target);
+      case Call.Put(String value, Precondition.VersionIs(long version)) ->
+          compareAndSet(client, target, value, version, idempotencyKey);
+      case Call.Put put ->
+          client.call("PUT", target, put.value(), headers(put.precondition(), idempotencyKey));
+      case Call.Delete delete ->
+          client.call("DELETE", target, "", headers(delete.precondition(), idempotencyKey));
+    };
+  }
+
+  private static NodeResponse compareAndSet(
+      NodeClient client, String target, String value, long version, String idempotencyKey)
+      throws IOException {
+    return client.call(
+        "POST",
+        target + "/cas",
+        "{\"expected_version\":" + version + ",\"new_value\":\"" + value + "\"}",
+        headers(Precondition.NONE, idempotencyKey));
+  }
+
+  private static String[] headers(Precondition precondition, String idempotencyKey) {
+    List<String> headers = new ArrayList<>();
+    switch (precondition) {
+      case Precondition.None _ -> {}
+      case Precondition.Exists _ -> headers.addAll(List.of("If-Match", "*"));
+      case Precondition.Absent _ -> headers.addAll(List.of("If-None-Match", "*"));
+      case Precondition.RevisionIn in -> {
+        headers.add("If-Match");
+        headers.add(
+            in.revisions().stream().map(tag -> "\"" + tag + "\"").collect(Collectors.joining(",")));
+      }
+      case Precondition.VersionIs _ ->
+          throw new IllegalArgumentException("only /cas compares versions");
+    }
+    if (!idempotencyKey.isEmpty()) {
+      headers.add("Idempotency-Key");
+      headers.add(idempotencyKey);
+    }
+    return headers.toArray(String[]::new);
+  }
+
+  /** Returns the outcome that the answer states for the call. */
+  static Ending ending(Call call, NodeResponse answer) {
+    if (answer.status() == 503) {
+      return unavailable(answer);
+    }
+    Reply reply =
+        switch (call) {
+          case Call.Read _ -> read(answer);
+          case Call.Put(_, Precondition.VersionIs _) -> compared(answer);
+          case Call.Put _ -> put(answer);
+          case Call.Delete _ -> deleted(answer);
+        };
+    return reply == null ? new Ending.Unexpected(answer) : new Ending.Answered(reply);
+  }
+
+  private static @Nullable Reply read(NodeResponse answer) {
+    return switch (answer.status()) {
+      case 200 ->
+          new Reply.Found(
+              answer.body(), answer.version(), answer.revision(), answer.storeRevision());
+      case 404 ->
+          answer.code().equals("key_not_found") ? new Reply.Absent(answer.storeRevision()) : null;
+      default -> null;
+    };
+  }
+
+  private static @Nullable Reply put(NodeResponse answer) {
+    return switch (answer.status()) {
+      case 201 -> new Reply.Written(answer.version(), answer.revision());
+      case 412 -> failed(answer);
+      default -> null;
+    };
+  }
+
+  private static @Nullable Reply deleted(NodeResponse answer) {
+    return switch (answer.status()) {
+      case 204 -> new Reply.Deleted(null, Reply.NOT_STATED);
+      case 412 -> failed(answer);
+      default -> null;
+    };
+  }
+
+  private static @Nullable Reply compared(NodeResponse answer) {
+    try {
+      return switch (answer.status()) {
+        case 200 -> new Reply.Written(answer.json().number("version"), Reply.NOT_STATED);
+        case 409 -> {
+          if (!answer.code().equals("version_mismatch")) {
+            yield null;
+          }
+          long version = answer.json().number("current_version");
+          yield new Reply.Failed(version, version == 0 ? 0 : Reply.NOT_STATED);
+        }
+        default -> null;
+      };
+    } catch (IOException e) {
+      return null;
+    }
+  }
+
+  /**
+   * Returns the reply to a failed condition. An answer without a tag means that the key is absent.
+   */
+  private static Reply failed(NodeResponse answer) {
+    return answer.revision() == NodeResponse.NOT_STATED
+        ? new Reply.Failed(0, 0)
+        : new Reply.Failed(Reply.NOT_STATED, answer.revision());
+  }
+}

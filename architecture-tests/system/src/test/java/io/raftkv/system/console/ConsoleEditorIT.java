@@ -1,0 +1,226 @@
+package io.raftkv.system.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.system.harness.InProcessServer;
+import io.raftkv.system.harness.MayRunAgain;
+import io.raftkv.system.harness.ServerClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+/** Edits keys in the web console. Neither other clients' writes nor typed text may be lost. */
+final class ConsoleEditorIT {
+  @TempDir static Path folder;
+  private static Browser browser;
+  private static InProcessServer server;
+  private static ServerClient client;
+  private static ConsoleUser user;
+
+  @BeforeAll
+  static void start() throws IOException {
+    browser = Browser.start();
+    server = InProcessServer.start(folder, ConsoleUser.FLAGS);
+    client = new ServerClient(server.awaitReady());
+    user = new ConsoleUser(browser, server.awaitReady(), client);
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    if (browser != null) {
+      browser.close();
+    }
+    if (client != null) {
+      client.close();
+    }
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @BeforeEach
+  void beAdmin() {
+    user.signIn("admin", ConsoleUser.PASSWORD);
+  }
+
+  @AfterEach
+  void checkForErrorsInThePage() {
+    browser.assertNoErrors();
+  }
+
+  @Test
+  void anEditedKeyKeepsItsLeaseAndIsDeletedWithIt() throws IOException {
+    String lease = "00000000000000ab";
+    String body = "{\"ttl\":\"1h\",\"id\":\"" + lease + "\"}";
+    assertEquals(201, user.call("POST", "/leases", body).status());
+    assertEquals(201, user.call("PUT", "/keys/leased%2Fa?lease=ab", "first").status());
+    user.openKey("leased/a");
+    browser.awaitText("as long as its lease");
+    browser.press("Edit");
+    browser.fill("Value", "second");
+    browser.press("Save");
+    browser.awaitText("Saved, as revision");
+    user.openPage("leases");
+    browser.awaitText(lease);
+    user.openKey("leased/a");
+    browser.press(lease);
+    browser.awaitText("1 key");
+    browser.awaitText("leased/a");
+    browser.assertAccessible();
+    browser.press("Revoke…");
+    browser.awaitText("all its keys are deleted, at once");
+    browser.press("Revoke");
+    browser.awaitText("Revoked. 1 key deleted.");
+    assertEquals(404, user.call("GET", "/keys/leased%2Fa", "").status());
+  }
+
+  @Test
+  void anEditDoesNotOverwriteAnotherClientsWriteUnasked() throws IOException {
+    user.put("config", "{\"size\":1,\"big\":12345678901234567890}");
+    user.openKey("config");
+    browser.awaitText("\"big\": 12345678901234567890");
+    browser.press("Edit");
+    browser.fill("Value", "{\"size\":2}");
+    user.put("config", "{\"size\":3}");
+    browser.awaitText("Somebody has changed this key meanwhile.");
+    browser.press("Save");
+    browser.awaitText("Somebody has changed this key meanwhile, as revision");
+    assertEquals("{\"size\":3}", user.value("config"));
+    browser.assertAccessible();
+    browser.press("Write mine over it");
+    browser.awaitText("Last written");
+    assertEquals("{\"size\":2}", user.value("config"));
+
+    browser.press("Show earlier values");
+    browser.awaitText("It was made as revision");
+    user.put("config", "{\"size\":4}");
+    browser.awaitText("The key has changed since you opened this.");
+    browser.press("Show its newest history");
+    browser.press("Version 1");
+    browser.awaitText("What has changed since:");
+    browser.press("Bring this value back…");
+    browser.press("Bring it back");
+    browser.awaitText("Version 1 is back.");
+    assertEquals("{\"size\":1,\"big\":12345678901234567890}", user.value("config"));
+
+    browser.press("Time to live…");
+    browser.fill("Time to live", "90m");
+    browser.press("Set");
+    browser.awaitText("1h 29m");
+    browser.assertAccessible();
+  }
+
+  /** An edit preserves line ends, binary bytes, and the spelling of JSON names and numbers. */
+  @Test
+  void anEditPreservesTheBytesItDoesNotChange() throws IOException {
+    user.put("lines", "one\r\ntwo\r\n");
+    user.openKey("lines");
+    browser.press("Edit");
+    browser.fill("Value", "one\nthree\n");
+    browser.press("Save");
+    browser.awaitText("Last written");
+    assertEquals("one\r\nthree\r\n", user.value("lines"));
+    user.put("bytes", "a\0b");
+    user.openKey("bytes");
+    browser.awaitText("61 00 62");
+    browser.press("Edit");
+    browser.press("Text");
+    browser.awaitText("These bytes are no plain text");
+    browser.press("File"); // without choosing a file
+    browser.press("Bytes");
+    browser.fill("Value, two digits for each byte", "61 00 63");
+    browser.press("Save");
+    browser.awaitText("Last written");
+    assertEquals("a\0c", user.value("bytes"));
+    user.put("json", "{\"b\":[],\"2\":1e2,\"2\":3}");
+    user.openKey("json");
+    browser.awaitText("\"b\": []");
+    browser.press("Edit");
+    browser.press("Lay out JSON");
+    browser.press("Save");
+    browser.awaitText("Last written");
+    assertEquals("{\n  \"b\": [],\n  \"2\": 1e2,\n  \"2\": 3\n}", user.value("json"));
+  }
+
+  /** An edit changes a key's time to live only if the user asks for it. */
+  @Test
+  @MayRunAgain
+  void anEditPreservesTheTimeToLive() throws IOException {
+    user.put("lease", "a");
+    user.call("PUT", "/keys/lease/ttl?ttl=1h", "");
+    user.openKey("lease");
+    browser.awaitText("59m");
+    browser.press("Edit");
+    browser.fill("Value", "b");
+    user.call("PUT", "/keys/lease/ttl?ttl=3h", "");
+    browser.press("Save");
+    browser.awaitText("Its time to live has changed, too: now it is 2h 59m.");
+    browser.press("Write mine over it");
+    browser.awaitText("Last written");
+    assertEquals("b", user.value("lease"));
+    assertTimeToLive("2h59m");
+
+    browser.press("Edit");
+    browser.fill("Value", "c");
+    user.call("DELETE", "/keys/lease", "");
+    browser.advanceClock(Duration.ofHours(4));
+    browser.press("Save");
+    browser.awaitText("The time that this key had to live is over.");
+    browser.fill("For how long", "1h");
+    browser.press("Save");
+    browser.awaitText("This key is gone");
+    browser.press("Make it again, with mine");
+    browser.awaitText("Last written");
+    assertEquals("c", user.value("lease"));
+    assertTimeToLive("59m");
+  }
+
+  private static void assertTimeToLive(String time) throws IOException {
+    String text = user.call("GET", "/keys/lease/ttl", "").text();
+    assertTrue(text.contains("\"ttl\":\"" + time), text);
+  }
+
+  /** Typed text survives a visit to another page and the end of the session. */
+  @Test
+  @MayRunAgain
+  void typedTextIsNotLost() throws IOException {
+    user.put("draft", "first");
+    user.openKey("draft");
+    browser.press("Edit");
+    browser.fill("Value", "second");
+    browser.press("Watch");
+    browser.awaitText("Leave without saving?");
+    browser.assertAccessible();
+    browser.press("Cancel");
+    browser.awaitNoText("Leave without saving?");
+    browser.awaitAddressEndsWith("key=draft");
+
+    client.call("POST", "/auth/logout", "", user.session());
+    browser.press("Save");
+    browser.awaitText("Your session has ended");
+    browser.assertAccessible();
+    browser.type(Keys.ESCAPE); // does not close the sign-in dialog
+    browser.fill("Username", "admin");
+    browser.fill("Password", ConsoleUser.PASSWORD);
+    browser.press("Sign in");
+    browser.awaitText("Your session had ended, so this was not done.");
+    browser.press("Save");
+    browser.awaitText("Last written");
+    assertEquals("second", user.value("draft"));
+
+    browser.press("Edit");
+    browser.fill("Value", "third");
+    browser.press("Watch");
+    browser.press("Leave");
+    browser.awaitText("Nothing has changed since you came.");
+    assertEquals("second", user.value("draft"));
+  }
+}

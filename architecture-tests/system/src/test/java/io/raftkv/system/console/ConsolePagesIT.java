@@ -1,0 +1,321 @@
+package io.raftkv.system.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.system.harness.KvCliProcess;
+import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.harness.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Uses the web console's pages for locks, leases and named roles, and its export and import. */
+final class ConsolePagesIT {
+  private static final String MARKUP = "<img src=x onerror=alert(1)>";
+  private static final String MARKUP_IN_PATH = "%3Cimg%20src=x%20onerror=alert(1)%3E";
+  private static final int VALUE_BYTES_MAX = 1 << 20;
+
+  @TempDir static Path folder;
+  private static Browser browser;
+  private static ServerProcess server;
+  private static ServerClient client;
+  private static ConsoleUser user;
+
+  @BeforeAll
+  static void start() throws IOException {
+    browser = Browser.start();
+    browser.resize(390);
+    server = ServerProcess.start(folder.resolve("server"), ConsoleUser.FLAGS);
+    client = new ServerClient(server.awaitReady());
+    user = new ConsoleUser(browser, server.awaitReady(), client);
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    if (browser != null) {
+      browser.close();
+    }
+    if (client != null) {
+      client.close();
+    }
+    if (server != null) {
+      server.close();
+    }
+  }
+
+  @AfterEach
+  void checkForErrorsInThePage() {
+    browser.assertNoErrors();
+  }
+
+  @Test
+  void locksShowTheirQueuesAndLeasesTheirKeys() throws IOException {
+    for (int id = 1; id <= 21; id++) {
+      call("POST", "/leases", "{'ttl':'1h','id':'%x'}".formatted(id));
+    }
+    String lock = "/locks/jobs%2F" + MARKUP_IN_PATH;
+    call("POST", lock, "{'lease':'1','value':'<b>first</b>'}");
+    String waiter = "{'lease':'2','value':'second','wait':'1ms','keep_place':true}";
+    assertEquals("lock_taken", user.call("POST", lock, json(waiter)).code());
+    call("POST", "/locks/other", "{'lease':'3'}");
+    for (String key : List.of("a", "b", "c")) {
+      call("PUT", "/keys/workers%2F" + key + "?lease=1", "up");
+    }
+    signIn("admin");
+    user.openPage("locks");
+    browser.awaitText("2 locks");
+    assertShownInOrder(MARKUP, "<b>first</b>", "0000000000000001", "second", "other", "nobody");
+    assertReadable();
+
+    user.openPage("leases");
+    browser.awaitText("20 leases on this page");
+    assertShownInOrder("59m", MARKUP, "workers/a", "workers/b", "More keys…", "0000000000000002");
+    assertReadable();
+    browser.press("Revoke 0000000000000001");
+    browser.press("Revoke");
+    browser.awaitText("Revoked. 4 keys deleted.");
+    browser.awaitText("0000000000000015");
+    call("POST", "/leases", "{'ttl':'1h','id':'16'}");
+    user.openPage("leases?cursor=");
+    browser.press("Next page");
+    browser.awaitText("1 lease on this page");
+
+    addUser("reader", "'role':'read','scopes':['jobs/']");
+    signIn("reader");
+    user.openPage("locks");
+    browser.awaitText("1 lock");
+    assertShownInOrder(MARKUP, "second", "nobody");
+    browser.press("0000000000000002");
+    browser.awaitText("1 key");
+    assertFalse(browser.hasButton("Revoke…"));
+    browser.press("All leases");
+    browser.awaitText("none that you may see");
+    assertFalse(browser.hasButton("Revoke…"));
+  }
+
+  @Test
+  void aNamedRoleIsCreatedGivenEditedAndDeleted() throws IOException {
+    String ann = "/auth/users/" + addUser("ann", "'role':'none'");
+    signIn("admin");
+    user.openPage("access");
+    browser.press("Add a role");
+    browser.fill("Name", "reports");
+    browser.fill("Key or prefix", MARKUP);
+    browser.press("Add a permission");
+    browser.choose("Access", "write");
+    browser.choose("Which keys", "the keys from");
+    browser.fill("Key or prefix", "m");
+    browser.fill("To before the key", "a");
+    browser.press("Add");
+    browser.awaitText("The first key comes before the end.");
+    assertReadable();
+    browser.fill("To before the key", "t");
+    browser.press("Add");
+    browser.awaitText("keys that begin with " + MARKUP);
+    call("POST", "/auth/roles/reports/grant", "{'access':'read','key':'a\\nb'}");
+
+    browser.press("Change ann");
+    browser.tick("reports");
+    browser.press("Save");
+    browser.awaitText("those of its named roles");
+    assertTrue(call("GET", ann, "").contains(json("'named_roles':['reports']")));
+
+    browser.press("Edit reports");
+    browser.press("Remove"); // the first permission, which has the markup
+    browser.choose("Access", "read and write");
+    browser.press("Save");
+    browser.awaitNoText("What the role reports allows");
+    assertEquals(
+        json(
+            "{'name':'reports','permissions':[{'access':'read','key':'a\\nb'},"
+                + "{'access':'readwrite','from':'m','to':'t'}]}"),
+        call("GET", "/auth/roles/reports", "").strip());
+    assertReadable();
+    browser.resize(1200); // the tables have columns, but little room
+    browser.assertFits();
+    browser.resize(390);
+
+    browser.press("Delete reports");
+    browser.awaitText("It is taken from 1 user at once.");
+    browser.press("Delete");
+    browser.awaitNoText("reports");
+    assertTrue(call("GET", ann, "").contains(json("'named_roles':[]")));
+  }
+
+  @Test
+  void theConsoleAndKvcliReadEachOthersFiles() throws IOException, InterruptedException {
+    byte[] binary = new byte[VALUE_BYTES_MAX];
+    Arrays.fill(binary, (byte) 0xff);
+    List<String> lines =
+        List.of(
+            line("app/" + MARKUP, "gr\u00fc\u00df\\n"),
+            json("{'key':'app/binary','value_base64':'%s'}")
+                .formatted(Base64.getEncoder().encodeToString(binary)),
+            line("app/empty", ""),
+            json("{'key':'app/expires','value':'x','ttl':7190000}"),
+            line("app/zeros", "\\u0000".repeat(VALUE_BYTES_MAX)),
+            json("{'key_base64':'YXBwL/8=','value':'the key is not UTF-8'}"));
+    user.put("app/empty", "not yet");
+    user.put("apple", "in no folder");
+    signIn("admin");
+    choose("app/", "\ufeff" + String.join("\r\n\r\n", lines) + "\r\n \r\n");
+    browser.awaitText("Nothing is written yet.");
+    assertShownInOrder("Keys to overwrite", "app/empty", "Keys to create\n", MARKUP, "app/zeros");
+    assertReadable();
+    assertEquals("not yet", user.value("app%2Fempty"));
+    browser.press("Import 6 keys");
+    browser.awaitText("Imported 6 keys: 5 created, 1 overwritten.");
+
+    browser.press("Show the keys");
+    Path ofConsole = browser.download("Export", folder.resolve("app.jsonl"));
+    browser.awaitText("Exported 6 keys as of revision");
+    assertHasLines(lines, ofConsole);
+    call("DELETE", "/keys?prefix=app/", "");
+    kvcli("import", ofConsole.toString());
+    Path ofKvcli = folder.resolve("kvcli.jsonl");
+    kvcli("export", "--prefix", "app/", ofKvcli.toString());
+    assertHasLines(lines, ofKvcli);
+    browser.press("Import…");
+    browser.upload("File", ofKvcli);
+    browser.press("Import 6 keys");
+    browser.awaitText("Imported 6 keys: 0 created, 6 overwritten.");
+  }
+
+  /** Compares the lines, and allows the time to live to have run for up to three minutes. */
+  private static void assertHasLines(List<String> lines, Path file) throws IOException {
+    List<String> found =
+        Files.readAllLines(file).stream()
+            .map(line -> line.replaceFirst("\"ttl\":7[01]\\d{5}}$", "\"ttl\":7190000}"))
+            .toList();
+    assertTrue(lines.equals(found), () -> file + " has other lines");
+  }
+
+  @Test
+  void aTenantsFileIsCheckedAsAWholeBeforeTheFirstWrite() throws IOException {
+    addUser("acme", "'role':'write','root':'tenants/acme/'");
+    signIn("acme");
+    Map<String, String> faults =
+        Map.of(
+            json("{'key':'in/b','val"),
+            "line 3. The line is not valid JSON.",
+            json("{'key':'in/b'}"),
+            "line 3, key in/b. The line must have either value or value_base64.",
+            json("{'key':'in/b','value_base64':'a b='}"),
+            "The field value_base64 is not Base64.",
+            json("{'key':'in/b','value':'','ttl':0}"),
+            "The field ttl must be a positive",
+            line("in/b", "\\ud800"),
+            "The field value must be a string of Unicode text.",
+            line("in/a", "again"),
+            "key in/a. Line 1 has the same key.",
+            line(MARKUP, ""),
+            "key " + MARKUP + ". The key is outside of this folder.",
+            line("in/" + "k".repeat(2 * VALUE_BYTES_MAX), ""),
+            "The key has 2,097,155 bytes",
+            line("in/b", "x".repeat(2 * VALUE_BYTES_MAX)),
+            "key in/b. The value has 2,097,152 bytes");
+    for (var fault : faults.entrySet()) {
+      choose("in/", line("in/a", "sound") + "\n\n" + fault.getKey());
+      browser.awaitText(fault.getValue());
+    }
+    assertEquals(404, user.call("GET", "/keys/tenants%2Facme%2Fin%2Fa", "").status());
+    choose("in/", line("in/a", "sound"));
+    browser.press("Import 1 key");
+    browser.awaitText("Imported 1 key: 1 created");
+    assertEquals("sound", user.value("tenants%2Facme%2Fin%2Fa"));
+    user.openPage("keys?search=sound");
+    browser.awaitText("in its name. The search looks at names only, not at values.");
+    Path all = browser.download("Export", folder.resolve("all-keys.jsonl"));
+    assertEquals(List.of(line("in/a", "sound")), Files.readAllLines(all));
+  }
+
+  @Test
+  void anImportThatStopsNamesTheKeyAndCanContinue() throws IOException {
+    String scopes =
+        "/auth/users/%s/scopes".formatted(addUser("bo", "'role':'write','scopes':['s/']"));
+    List<String> lines = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      lines.add(line("s/a/" + i, ""));
+    }
+    signIn("bo");
+    choose("", String.join("\n", lines) + "\n" + line("t/last", ""));
+    browser.awaitText("line 501, key t/last. You may not write this key.");
+    choose("", String.join("\n", lines) + "\n" + line("s/last", ""));
+    browser.awaitText("and 401 more");
+    call("PUT", scopes, "{'scopes':['s/a/']}");
+    browser.press("Import 501 keys");
+    browser.awaitText("The import stopped at line 501, key s/last.");
+    browser.awaitText("The server has confirmed 500 of 501 keys: 500 created, 0 overwritten.");
+    assertFalse(browser.text().contains("may have been written"));
+    call("PUT", scopes, "{'scopes':['s/']}");
+    browser.press("Continue from there");
+    browser.awaitText("Imported 501 keys: 501 created, 0 overwritten.");
+  }
+
+  /** Chooses a file with this text for an import into the folder. */
+  private static void choose(String prefix, String text) throws IOException {
+    user.openPage("import?prefix=" + prefix);
+    browser.upload("File", Files.writeString(Files.createTempFile(folder, "", ".jsonl"), text));
+  }
+
+  private static String line(String key, String value) {
+    return json("{'key':'%s','value':'%s'}").formatted(key, value);
+  }
+
+  private static String json(String withApostrophes) {
+    return withApostrophes.replace('\'', '"');
+  }
+
+  /** Sends an admin's request that must succeed, and returns the answer. */
+  private static String call(String method, String target, String body) throws IOException {
+    ServerClient.Reply reply = user.call(method, target, json(body));
+    assertEquals(2, reply.status() / 100, reply.text());
+    return reply.text();
+  }
+
+  /** Adds a user with the admin's password, and returns its id. */
+  private static String addUser(String name, String rights) throws IOException {
+    String body =
+        "{'username':'%s','password':'%s',%s}".formatted(name, ConsoleUser.PASSWORD, rights);
+    return call("POST", "/auth/users", body).replaceFirst("(?s).*\"id\":\"([^\"]+)\".*", "$1");
+  }
+
+  private static void signIn(String name) {
+    user.signIn(name, ConsoleUser.PASSWORD);
+  }
+
+  private static void kvcli(String... arguments) throws IOException, InterruptedException {
+    Map<String, String> environment =
+        Map.of(
+            "RAFTKV_SERVER", server.awaitReady().toString(),
+            "RAFTKV_TOKEN", user.session()[1].substring("Bearer ".length()));
+    KvCliProcess.Ended ended = KvCliProcess.run(folder, environment, "", arguments);
+    assertEquals(0, ended.code(), ended.err());
+  }
+
+  private static void assertShownInOrder(String... parts) {
+    String text = browser.text();
+    int at = 0;
+    for (String part : parts) {
+      at = text.indexOf(part, at);
+      assertTrue(at >= 0, () -> part + " is not at its place in: " + text);
+    }
+  }
+
+  private static void assertReadable() throws IOException {
+    browser.assertFits();
+    browser.assertAccessible();
+  }
+}

@@ -1,0 +1,3 @@
+/** Tests with clients of etcd. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.system.etcd;

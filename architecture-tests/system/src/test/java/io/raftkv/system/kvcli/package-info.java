@@ -1,0 +1,3 @@
+/** Tests of kvcli against a real server. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.system.kvcli;

@@ -1,0 +1,130 @@
+package io.raftkv.system.security;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.raftkv.system.etcd.EtcdNodes;
+import io.raftkv.system.harness.ClusterNode;
+import io.raftkv.system.harness.ClusterProcesses;
+import io.raftkv.system.harness.Clusters;
+import io.raftkv.system.harness.EventLines;
+import io.raftkv.system.harness.NodeClient;
+import io.raftkv.system.harness.NodeResponse;
+import io.raftkv.system.load.AccessProbe;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * Switches the demand for credentials on and off at a cluster whose configuration demands none,
+ * while clients without credentials use all nodes.
+ */
+final class AccessSwitchIT {
+  private static final int ROUNDS = 3;
+
+  @RegisterExtension static final Clusters CLUSTERS = Clusters.inProcess();
+  private static final HttpClient HTTP = NodeClient.connections();
+  private static final Map<ClusterNode, NodeClient> ETCD = new HashMap<>();
+  private static ClusterProcesses cluster;
+
+  @BeforeAll
+  static void form() throws IOException {
+    EtcdNodes nodes = EtcdNodes.start(CLUSTERS, null);
+    cluster = nodes.cluster();
+    for (ClusterNode node : cluster.nodes()) {
+      ETCD.put(node, new NodeClient(HTTP, nodes.address(node)));
+    }
+    ClusterNode any = cluster.nodes().getFirst();
+    var _ = done(etcd(any, "auth/user/add", "{\"name\":\"root\",\"password\":\"r\"}"));
+    var _ = done(etcd(any, "auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}"));
+  }
+
+  private static NodeResponse etcd(ClusterNode node, String method, String body, String... headers)
+      throws IOException {
+    return Objects.requireNonNull(ETCD.get(node)).call("POST", "/v3/" + method, body, headers);
+  }
+
+  private static NodeResponse done(NodeResponse answer) {
+    assertEquals(200, answer.status(), answer::toString);
+    return answer;
+  }
+
+  private static String text(String plain) {
+    return "\"" + Base64.getEncoder().encodeToString(plain.getBytes(UTF_8)) + "\"";
+  }
+
+  /** Returns the answer of etcd's API with the status that our own API has for the same denial. */
+  private static NodeResponse translated(NodeResponse answer) {
+    return answer.body().contains("etcdserver: user name is empty")
+        ? new NodeResponse(401, answer.body(), answer.headers())
+        : answer;
+  }
+
+  /** Lets clients without credentials use the node in every way, over both APIs. */
+  private static void use(AccessProbe probe, ClusterNode node, String lease) {
+    String key = "k-" + node;
+    String range = "{\"key\":" + text("k") + ",\"range_end\":" + text("l") + "}";
+    String put = "{\"key\":" + text(key) + ",\"value\":" + text("v") + "}";
+    probe.call("read at " + node, () -> node.client().get("/keys?prefix=k"));
+    probe.call("write at " + node, () -> node.client().put(key, "v"));
+    probe.call(
+        "transaction at " + node,
+        () -> node.client().post("/txn", "{\"then\":[{\"op\":\"get\",\"key\":\"" + key + "\"}]}"));
+    probe.call("backup at " + node, () -> node.client().get("/admin/backup"));
+    probe.call("lease at " + node, () -> node.client().post("/leases/" + lease + "/renew", ""));
+    probe.call("etcd's range at " + node, () -> translated(etcd(node, "kv/range", range)));
+    probe.call("etcd's put at " + node, () -> translated(etcd(node, "kv/put", put)));
+  }
+
+  @Test
+  void nobodyGetsPastTheSwitchAtAnyNode() throws IOException {
+    for (int round = 0; round < ROUNDS; round++) {
+      ClusterNode by = cluster.nodes().get(round % 3);
+      String lease = by.client().post("/leases", "{\"ttl\":\"600s\"}").json().text("id");
+      EventLines events = new EventLines();
+      assertEquals(200, by.client().events("/watch?prefix=k", "", events).join());
+      try (AccessProbe probe = new AccessProbe()) {
+        cluster.nodes().forEach(node -> use(probe, node, lease));
+        probe.awaitServed();
+        var _ = done(etcd(by, "auth/enable", "{}"));
+        probe.revoked();
+        probe.verifyNoneServedSince();
+      }
+      awaitEnd(events);
+      String token = "";
+      for (ClusterNode node : cluster.nodes()) {
+        NodeResponse login =
+            done(etcd(node, "auth/authenticate", "{\"name\":\"root\",\"password\":\"r\"}"));
+        token = login.json().text("token");
+        for (ClusterNode other : cluster.nodes()) {
+          assertEquals(200, as(other, token).read("k-" + node).status());
+        }
+      }
+      var _ = done(etcd(by, "auth/disable", "{}", "Authorization", token));
+      for (ClusterNode node : cluster.nodes()) {
+        // A read waits for everything acknowledged before it, also if it brings an old token.
+        assertEquals(200, as(node, token).read("k-" + node).status());
+        assertEquals(200, node.client().read("k-" + node).status());
+      }
+    }
+  }
+
+  /** Waits for the end of a watch that was opened before credentials were demanded. */
+  private static void awaitEnd(EventLines events) {
+    EventLines.Event last = events.next(NodeClient.PATIENCE);
+    while (last != null && !last.equals(EventLines.Event.END)) {
+      last = events.next(NodeClient.PATIENCE);
+    }
+    assertEquals(EventLines.Event.END, last);
+  }
+
+  private static NodeClient as(ClusterNode node, String token) {
+    return node.client().with("Authorization", "Bearer " + token);
+  }
+}

@@ -1,0 +1,3 @@
+/** Tests of access control, TLS and encryption. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.system.security;

@@ -1,0 +1,3 @@
+/** Tests of clusters with shards. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.system.shard;

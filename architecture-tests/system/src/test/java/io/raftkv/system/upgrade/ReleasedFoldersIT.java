@@ -1,0 +1,222 @@
+package io.raftkv.system.upgrade;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.offline.Progress;
+import io.raftkv.adapters.storage.offline.inspect.FileReport;
+import io.raftkv.adapters.storage.offline.inspect.FolderReport;
+import io.raftkv.adapters.storage.offline.inspect.MemberReport;
+import io.raftkv.adapters.storage.offline.inspect.MemberVerifier;
+import io.raftkv.adapters.storage.offline.inspect.Verifier;
+import io.raftkv.adapters.storage.offline.restore.Restorer;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.system.backup.LocalCluster;
+import io.raftkv.system.harness.ServerClient;
+import io.raftkv.system.harness.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Starts this version on the recorded data of every released version. Before a release, this
+ * command records the data of the new version:
+ *
+ * <pre>
+ * mvn verify -pl architecture-tests/system -am -Dtest=none -Dit.test=ReleasedFoldersIT -Draftkv.release=1.0.0 \
+ *   -Dsurefire.failIfNoSpecifiedTests=false -Dfailsafe.failIfNoSpecifiedTests=false
+ * </pre>
+ *
+ * <p>Recorded data are never replaced. They stand for the disks of users who run that version.
+ */
+final class ReleasedFoldersIT {
+  private static final Pattern CONTENT =
+      Pattern.compile("\"key_count\":(\\d+).*\"revision\":(\\d+),.*\"state_hash\":\"([0-9a-f]+)\"");
+
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  @TempDir Path folder;
+
+  @BeforeAll
+  static void record(@TempDir Path work) throws Exception {
+    String version = System.getProperty("raftkv.release", "");
+    if (!version.isEmpty()) {
+      ReleasedData release = ReleasedData.of(version);
+      assertFalse(Files.exists(release.folder()), () -> release.folder() + " is there already");
+      new ReleaseRecorder(release, work).record();
+    }
+  }
+
+  private static List<ReleasedData> releases() throws IOException {
+    List<ReleasedData> all = ReleasedData.all();
+    assertFalse(all.isEmpty());
+    return all;
+  }
+
+  /** Reads and writes with the recorded API key. Returns a summary of the content afterwards. */
+  private static String use(ServerProcess server, ServerClient client, String key)
+      throws IOException {
+    String[] as = {"X-API-Key", key};
+    assertEquals(401, client.get("/keys/plain").status());
+    assertEquals("hello again", client.call("GET", "/keys/plain", "", as).text());
+    assertEquals(
+        "\0\u0001\u00ff", client.call("GET", "/keys/%01%7F%C2%80%F0%9F%A7%8A%2F..", "", as).text());
+    assertEquals("stays", client.call("GET", "/keys/lease", "", as).text());
+    assertEquals(404, client.call("GET", "/keys/a", "", as).status());
+    assertEquals(201, client.put("after-the-upgrade", "new", as).status());
+    awaitExpiry(server, client, as);
+    String stats = client.call("GET", "/stats", "", as).text();
+    Matcher content = CONTENT.matcher(stats);
+    assertTrue(content.find(), stats);
+    return "revision " + content.group(2) + ", " + content.group(1) + " keys, " + content.group(3);
+  }
+
+  /**
+   * Waits until the server has removed the expired key {@code session}. The key lived for ten
+   * minutes, which are over unless the data were just recorded. The server may remove the key after
+   * the writes of {@link #use}.
+   */
+  private static void awaitExpiry(ServerProcess server, ServerClient client, String... as)
+      throws IOException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (client.call("GET", "/keys/session/ttl", "", as).text().contains("\"ttl_seconds\":0")) {
+      assertTrue(System.nanoTime() < deadline, "the expired session was not removed");
+      server.runFor(Duration.ofMillis(20));
+    }
+  }
+
+  @Test
+  void aStandaloneServerStartsOnReleasedData() throws Exception {
+    for (ReleasedData release : releases()) {
+      Path work = folder.resolve(release.version());
+      Properties expected = release.expected();
+      Path data = release.unpack(ReleasedData.STANDALONE, work.resolve("replayed"));
+      FolderReport report =
+          assertInstanceOf(
+                  Verifier.Result.Verified.class, Verifier.of(data, DataKeys.none(), Progress.NONE))
+              .report();
+      assertTrue(report.isSound(), report::toString);
+      assertEquals(2, report.snapshots().size());
+      assertTrue(report.segments().size() > 2, report::toString);
+      FileReport.Segment last =
+          assertInstanceOf(FileReport.Segment.class, report.segments().getLast());
+      assertTrue(last.tornBytes() > 0, last::toString);
+      AppliedState state = ReleasedData.replay(data);
+      assertEquals(expected.getProperty(ReleasedData.STANDALONE), ReleasedData.summary(state));
+      assertNotEquals(Command.NO_STORE_ID, state.storeId());
+
+      data = release.unpack(ReleasedData.STANDALONE, work.resolve("served"));
+      String content;
+      try (ServerProcess server = ServerProcess.launch(data, ReleaseRecorder.withAuth());
+          ServerClient client = new ServerClient(server.awaitReady())) {
+        content = use(server, client, expected.getProperty(ReleasedData.API_KEY));
+        server.killHard();
+      }
+      assertEquals(content, ReleasedData.summary(ReleasedData.replay(data)));
+    }
+  }
+
+  @Test
+  void aRestoredServersRevisionsAreReplayed() throws Exception {
+    for (ReleasedData release : releases()) {
+      Path work = folder.resolve(release.version());
+      if (release.has(ReleasedData.RESTORED)) {
+        Path data = release.unpack(ReleasedData.RESTORED, work.resolve(ReleasedData.RESTORED));
+        AppliedState state = ReleasedData.replay(data);
+        assertEquals(
+            release.expected().getProperty(ReleasedData.RESTORED), ReleasedData.summary(state));
+        assertTrue(state.revision() > 1_000_000, state::toString);
+      }
+    }
+  }
+
+  @Test
+  void aClusterNodeStartsOnReleasedData() throws Exception {
+    for (ReleasedData release : releases()) {
+      Path work = folder.resolve(release.version());
+      Properties expected = release.expected();
+      Path data = release.unpack(ReleasedData.MEMBER, work.resolve(ReleasedData.MEMBER));
+      MemberReport report =
+          assertInstanceOf(
+                  MemberVerifier.Result.Verified.class,
+                  MemberVerifier.of(
+                      data, DataKeys.none(), ReleasedData.member(data), Progress.NONE))
+              .report();
+      assertEquals(List.of(), report.damage());
+      assertNull(report.refusal());
+      AppliedState state = ReleasedData.replayMember(data);
+      assertTrue(state.appliedIndex() > report.snapshotIndex(), state::toString);
+      assertEquals(expected.getProperty(ReleasedData.MEMBER), ReleasedData.summary(state));
+      assertNotEquals(Command.NO_STORE_ID, state.storeId());
+
+      String content;
+      try (LocalCluster cluster = new LocalCluster(work)) {
+        LocalCluster.Node node = cluster.start(ReleasedData.MEMBER, ReleaseRecorder.withAuth());
+        content =
+            use(
+                node.process(),
+                node.client(),
+                expected.getProperty(ReleasedData.MEMBER + "." + ReleasedData.API_KEY));
+        node.process().killHard();
+      }
+      assertEquals(content, ReleasedData.summary(ReleasedData.replayMember(data)));
+    }
+  }
+
+  @Test
+  void aClusterNodeKeepsItsShards() throws Exception {
+    for (ReleasedData release : releases()) {
+      if (!release.has(ReleasedData.SHARDED)) {
+        continue;
+      }
+      Path work = folder.resolve(release.version());
+      release.unpack(ReleasedData.SHARDED, work.resolve(ReleasedData.SHARDED));
+      try (LocalCluster cluster = new LocalCluster(work)) {
+        LocalCluster.Node node = cluster.start(ReleasedData.SHARDED);
+        ServerClient client = node.client();
+        assertEquals("before", client.get("/keys/first").text());
+        assertEquals("before", client.get("/keys/back%2F1").text());
+        assertEquals("before", client.get("/keys/moved%2F1").text());
+        assertEquals("after", client.get("/keys/moved%2F2").text());
+        assertEquals("behind the snapshot", client.get("/keys/moved%2F3").text());
+        String last = release.expected().getProperty(ReleasedData.SHARDED);
+        if (last != null) { // the release knew transactions over shards
+          assertEquals(last, client.get("/keys/both").text());
+          assertEquals(last, client.get("/keys/moved%2Fboth").text());
+          assertTrue(client.get("/cluster/shards/together").text().contains(last));
+        }
+        assertEquals(200, client.call("DELETE", "/leases/a1", "").status());
+        assertEquals(404, client.get("/keys/moved%2F1").status());
+        node.process().killHard();
+      }
+    }
+  }
+
+  @Test
+  void aReleasedBackupCanBeRestored() throws Exception {
+    for (ReleasedData release : releases()) {
+      Path work = folder.resolve(release.version());
+      Path data = work.resolve("restored");
+      assertInstanceOf(
+          Restorer.Result.Restored.class,
+          Restorer.of(release.backup(), data, DataKeys.none(), Progress.NONE));
+      assertEquals(
+          release.expected().getProperty(ReleasedData.BACKUP),
+          ReleasedData.summary(ReleasedData.replay(data)));
+    }
+  }
+}

@@ -1,0 +1,88 @@
+package io.raftkv.client.cli.command.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.JsonText;
+import io.raftkv.client.cli.io.TerminalText;
+import io.raftkv.client.cli.transport.HttpTransport;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The command {@code kvcli shard balance}. */
+@Command(
+    name = "balance",
+    description = {
+      "Moves replicas, a few at a time, until nodes and zones have equal parts.",
+      "If you interrupt the command, the moves that have begun still end."
+    })
+final class BalanceCommand implements Runnable {
+  /** The seconds without progress after which the command gives up. */
+  private static final int PATIENCE = 300;
+
+  private final CliContext cli;
+
+  @Option(
+      names = "--drain",
+      paramLabel = "NODE",
+      description = "move all replicas away from this node instead")
+  private @Nullable String drain;
+
+  BalanceCommand(CliContext cli) {
+    this.cli = cli;
+  }
+
+  @Override
+  public void run() {
+    ObjectNode result = JsonText.MAPPER.createObjectNode();
+    ArrayNode all = result.putArray("moves");
+    byte[] body = JsonText.of(drain == null ? Map.of() : Map.of("drain", drain));
+    try (HttpTransport server = cli.connect()) {
+      int idle = 0;
+      while (idle < PATIENCE) {
+        JsonNode answer =
+            server.call("POST", ShardCommands.PATH + "/balance", body).orFail().json();
+        JsonNode moves = answer.path("moves");
+        int waiting = answer.path("waiting").asInt();
+        if (moves.isEmpty() && waiting == 0) {
+          ShardCommands.print(
+              cli,
+              result,
+              drain == null ? "The shards are balanced" : drain + " has no replicas of shards");
+          return;
+        }
+        for (JsonNode move : moves) {
+          all.add(move);
+          tell(
+              "Shard "
+                  + move.path("id").asText()
+                  + " moves from "
+                  + move.path("from").asText()
+                  + " to "
+                  + move.path("to").asText());
+        }
+        idle = moves.isEmpty() ? idle + 1 : 0;
+        if (idle % 30 == 10) {
+          tell("Waiting for shards that move or lack a leader: " + waiting);
+        }
+        Thread.sleep(1000);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    throw new CliException(
+        CliException.REFUSED,
+        "some shards still move or lack a leader; see kvcli shard list, and run this again");
+  }
+
+  private void tell(String line) {
+    if (!cli.json()) {
+      cli.out().println(TerminalText.printable(line));
+      cli.out().flush();
+    }
+  }
+}

@@ -1,0 +1,319 @@
+package io.raftkv.client.cli.command.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.JsonText;
+import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.TerminalText;
+import io.raftkv.client.cli.io.TextTable;
+import io.raftkv.client.cli.transport.HttpTransport;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The {@code kvcli cluster} commands, which show and change the members and the leader. */
+public final class ClusterCommands {
+  private static final byte[] NOTHING = {};
+  private static final String NODE_ID = "node_id";
+  private static final String TARGET = "target_node_id";
+
+  private ClusterCommands() {}
+
+  @Command(
+      name = "cluster",
+      description = "Shows and changes the members and the leader of a cluster.")
+  private static final class Group {}
+
+  /** Returns the {@code cluster} command with its subcommands. */
+  public static CommandLine group(CliContext cli) {
+    return new CommandLine(new Group())
+        .addSubcommand(new Nodes(cli))
+        .addSubcommand(new Leader(cli))
+        .addSubcommand(new Status(cli))
+        .addSubcommand(new Transfer(cli))
+        .addSubcommand(new Join(cli))
+        .addSubcommand(new Remove(cli));
+  }
+
+  private static JsonNode read(CliContext cli, String path) {
+    try (HttpTransport server = cli.connect()) {
+      return server.call("GET", path, NOTHING).orFail().json();
+    }
+  }
+
+  /** Sends a change to the server and returns the answer. */
+  private static JsonNode change(CliContext cli, String path, Map<String, ?> fields) {
+    byte[] body = fields.isEmpty() ? NOTHING : JsonText.of(fields);
+    try (HttpTransport server = cli.connect()) {
+      return server.call("POST", path, body).orFail().json();
+    }
+  }
+
+  private static String orDash(String text) {
+    return text.isEmpty() ? "-" : text;
+  }
+
+  @Command(
+      name = "nodes",
+      description = {
+        "Lists the members of the cluster and the state of each.",
+        "APPLIED is the index of the last log entry that the node has applied. LAG is"
+            + " the number of entries that it still lacks. NOTE says why the node takes no"
+            + " requests."
+      })
+  static final class Nodes implements Runnable {
+    private final CliContext cli;
+
+    Nodes(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode answer = read(cli, "/cluster/nodes");
+      if (cli.json()) {
+        cli.out().println(answer);
+        return;
+      }
+      TextTable table = new TextTable();
+      table.add("NODE", "STATE", "VOTE", "ADDRESS", "HTTP", "VERSION", "APPLIED", "LAG", "NOTE");
+      for (JsonNode node : answer.path("nodes")) {
+        table.add(
+            node.path("id").asText(),
+            node.path("state").asText(),
+            node.path("suffrage").asText().equals("Voter") ? "yes" : "no",
+            orDash(node.path("address").asText()),
+            orDash(node.path("http_addr").asText()),
+            orDash(node.path("version").asText()),
+            node.path("applied_index").asText(),
+            node.path("lag").asText(),
+            node.path("obstacle").asText());
+      }
+      table.print(cli.out());
+    }
+  }
+
+  @Command(name = "leader", description = "Shows the leader. The exit code is 1 if none is known.")
+  static final class Leader implements Runnable {
+    private final CliContext cli;
+
+    Leader(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode answer = read(cli, "/cluster/leader");
+      String leader = answer.path("leader_id").asText();
+      if (leader.isEmpty()) {
+        throw new CliException(
+            CliException.REFUSED,
+            "no leader is known to the server; see kvcli cluster nodes, and try again");
+      }
+      if (cli.json()) {
+        cli.out().println(answer);
+        return;
+      }
+      TextTable table = new TextTable();
+      table.add("LEADER", "ADDRESS", "HTTP");
+      table.add(
+          leader,
+          orDash(answer.path("leader_address").asText()),
+          orDash(answer.path("leader").asText()));
+      table.print(cli.out());
+    }
+  }
+
+  @Command(
+      name = "status",
+      description = {
+        "Shows the state of one server, then that of each member, and all alarms.",
+        "SIZE is the memory that keys and values take, QUOTA what they may take. HASH@ENTRY is the"
+            + " beginning of the state's hash after that log entry: members with the same entry have"
+            + " the same hash."
+      })
+  static final class Status implements Runnable {
+    private final CliContext cli;
+
+    Status(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode answer;
+      JsonNode nodes;
+      try (HttpTransport server = cli.connect()) {
+        answer = server.call("GET", "/cluster/leadership", NOTHING).orFail().json();
+        nodes = server.call("GET", "/cluster/nodes", NOTHING).orFail().json().withArray("/nodes");
+      }
+      if (cli.json()) {
+        ((ObjectNode) answer).putArray("nodes").addAll((ArrayNode) nodes);
+        cli.out().println(answer);
+        return;
+      }
+      TextTable table = new TextTable();
+      for (var field : answer.properties()) {
+        if (!field.getValue().isContainerNode()) {
+          table.add(field.getKey(), orDash(field.getValue().asText()));
+        }
+      }
+      table.print(cli.out());
+      if (!nodes.isEmpty()) {
+        cli.out().println();
+        members(nodes).print(cli.out());
+        printAlarms(nodes);
+      }
+    }
+
+    private static TextTable members(JsonNode nodes) {
+      TextTable table = new TextTable();
+      table.add("NODE", "STATE", "TERM", "SIZE", "QUOTA", "DISK FREE", "LAST BACKUP", "HASH@ENTRY");
+      for (JsonNode node : nodes) {
+        String hash = node.path("state_hash").asText();
+        table.add(
+            node.path("id").asText(),
+            node.path("state").asText(),
+            orDash(node.path("term").asText()),
+            size(node.path("size_bytes")),
+            size(node.path("quota_bytes")),
+            size(node.path("disk_free_bytes")),
+            orDash(node.path("last_backup_at").asText()),
+            hash.isEmpty()
+                ? "-"
+                : hash.substring(0, Math.min(8, hash.length()))
+                    + "@"
+                    + node.path("state_index").asText());
+      }
+      return table;
+    }
+
+    /** Returns the size in MiB, rounded up; a dash if it is unknown. */
+    private static String size(JsonNode bytes) {
+      return bytes.isNumber() ? Math.ceilDiv(bytes.asLong(), 1 << 20) + " MiB" : "-";
+    }
+
+    private void printAlarms(JsonNode nodes) {
+      for (JsonNode node : nodes) {
+        for (JsonNode alarm : node.path("alarms")) {
+          String text =
+              node.path("id").asText()
+                  + ": "
+                  + alarm.path("message").asText()
+                  + " ("
+                  + alarm.path("code").asText()
+                  + ", since "
+                  + alarm.path("since").asText()
+                  + ")";
+          cli.out().println(TerminalText.printable(text));
+        }
+      }
+    }
+  }
+
+  @Command(
+      name = "transfer",
+      description = {
+        "Transfers the leadership to another node.",
+        "Without NODE, the cluster chooses the new leader."
+      })
+  static final class Transfer implements Runnable {
+    private final CliContext cli;
+
+    @Parameters(
+        arity = "0..1",
+        paramLabel = "NODE",
+        description = "ID of the new leader, as in kvcli cluster nodes")
+    private @Nullable String node;
+
+    Transfer(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode answer =
+          node == null
+              ? change(cli, "/cluster/leadership/stepdown", Map.of())
+              : change(cli, "/cluster/leadership/transfer", PlainJson.fields(TARGET, node));
+      if (cli.json()) {
+        cli.out().println(answer);
+      } else {
+        cli.out().println("Node '" + answer.path(TARGET).asText() + "' leads");
+      }
+    }
+  }
+
+  @Command(
+      name = "join",
+      description = {
+        "Adds a node, or changes the address of a member.",
+        "Start the new node first: the cluster sends it all data. A node that is"
+            + " started with --raft.join-addr joins by itself, unless it lacks the right"
+            + " to."
+      })
+  static final class Join implements Runnable {
+    private final CliContext cli;
+
+    @Parameters(
+        index = "0",
+        paramLabel = "NODE",
+        description = "ID of the node: its --raft.node-id")
+    private String node = "";
+
+    @Parameters(
+        index = "1",
+        paramLabel = "ADDRESS",
+        description =
+            "address where the other nodes reach it, such as node2:7000: its --raft.raft-addr")
+    private String address = "";
+
+    Join(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode answer =
+          change(cli, "/cluster/join", PlainJson.fields(NODE_ID, node, "addr", address));
+      if (cli.json()) {
+        cli.out().println(answer);
+      } else {
+        cli.out().println("Added node '" + node + "' at " + address);
+      }
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = {
+        "Removes a node from the cluster for good.",
+        "The cluster never uses the node's data again. The removal is refused if the"
+            + " remaining nodes would have no quorum."
+      })
+  static final class Remove implements Runnable {
+    private final CliContext cli;
+
+    @Parameters(paramLabel = "NODE", description = "ID of the node, as in kvcli cluster nodes")
+    private String node = "";
+
+    Remove(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode answer = change(cli, "/cluster/remove", PlainJson.fields(NODE_ID, node));
+      if (cli.json()) {
+        cli.out().println(answer);
+      } else {
+        cli.out().println("Removed node '" + node + "'");
+      }
+    }
+  }
+}

@@ -1,0 +1,289 @@
+package io.raftkv.client.cli.command.admin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.JsonText;
+import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.TerminalText;
+import io.raftkv.client.cli.io.TextTable;
+import io.raftkv.client.cli.transport.HttpTransport;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code kvcli shard} commands, which show and change the shards of a cluster. */
+public final class ShardCommands {
+  static final byte[] NOTHING = {};
+  static final String PATH = "/cluster/shards";
+
+  private ShardCommands() {}
+
+  @Command(
+      name = "shard",
+      description = {
+        "Shows and changes the shards of a cluster.",
+        "A shard is a range of keys with a log and a leader of its own. The first group has all"
+            + " other keys."
+      })
+  private static final class Group {}
+
+  /** Returns the {@code shard} command with its subcommands. */
+  public static CommandLine group(CliContext cli) {
+    return new CommandLine(new Group())
+        .addSubcommand(new ListShards(cli))
+        .addSubcommand(new Split(cli))
+        .addSubcommand(new Merge(cli))
+        .addSubcommand(new Move(cli))
+        .addSubcommand(new Cancel(cli))
+        .addSubcommand(new BalanceCommand(cli))
+        .addSubcommand(new KeepTogetherCommand(cli));
+  }
+
+  static JsonNode call(CliContext cli, String method, String path, byte[] body) {
+    try (HttpTransport server = cli.connect()) {
+      return server.call(method, path, body).orFail().json();
+    }
+  }
+
+  static void print(CliContext cli, JsonNode answer, String text) {
+    if (cli.json()) {
+      cli.out().println(answer);
+    } else if (answer.path("pending").asBoolean()) {
+      cli.out()
+          .println(
+              "The cancellation waits for a quorum in the group that has the keys. Watch kvcli"
+                  + " shard list, and ask again if this node restarts");
+    } else {
+      cli.out().println(text);
+    }
+  }
+
+  @Command(
+      name = "list",
+      description = {
+        "Lists the shards. The first group has the id 0.",
+        "STAGE is filling while keys move to the shard, serving, returning while it merges,"
+            + " and ended for an hour after that.",
+        "In NODES, + marks a replica that comes, - one that leaves, and ! a silent node."
+      })
+  static final class ListShards implements Runnable {
+    private final CliContext cli;
+
+    @Option(names = "--nodes", description = "list the nodes with their part of the shards")
+    private boolean byNode;
+
+    ListShards(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode answer = call(cli, "GET", PATH, NOTHING);
+      if (cli.json()) {
+        cli.out().println(answer);
+      } else {
+        (byNode ? nodes(answer) : shards(answer)).print(cli.out());
+      }
+    }
+
+    private static TextTable nodes(JsonNode answer) {
+      TextTable table = new TextTable();
+      table.add("NODE", "ZONE", "ANSWERS", "REPLICAS", "LEADS", "SIZE");
+      for (JsonNode node : answer.path("nodes")) {
+        table.add(
+            cell(node.path("id").asText()),
+            cell(node.path("zone").asText()),
+            node.path("answers").asBoolean() ? "yes" : "no",
+            node.path("replicas").asText(),
+            node.path("leaders").asText(),
+            size(node.path("memory_bytes").asLong()));
+      }
+      return table;
+    }
+
+    private static TextTable shards(JsonNode answer) {
+      Set<String> silent = new HashSet<>();
+      for (JsonNode node : answer.path("nodes")) {
+        if (!node.path("answers").asBoolean()) {
+          silent.add(node.path("id").asText());
+        }
+      }
+      TextTable table = new TextTable();
+      table.add("SHARD", "STAGE", "KEYS", "SIZE", "REQ/S", "LEADER", "NODES", "RANGE");
+      for (JsonNode shard : answer.path("shards")) {
+        boolean isFirst = shard.path("id").asLong() == 0;
+        long quota = shard.path("quota_bytes").asLong();
+        table.add(
+            shard.path("id").asText(),
+            shard.path("stage").asText("-"),
+            shard.path("keys").asText(),
+            size(shard.path("memory_bytes").asLong()) + (quota > 0 ? " of " + size(quota) : ""),
+            shard.path("requests_per_second").asText("-"),
+            cell(shard.path("leader_id").asText()),
+            isFirst ? "all" : cell(replicas(shard, silent)),
+            isFirst ? "all other keys" : ShardRange.text(shard));
+      }
+      return table;
+    }
+
+    private static String replicas(JsonNode shard, Set<String> silent) {
+      Map<String, String> marks = new TreeMap<>();
+      String coming = shard.path("members").isEmpty() ? "" : "+";
+      shard.path("nodes").forEach(node -> marks.put(node.asText(), coming));
+      shard
+          .path("members")
+          .forEach(node -> marks.put(node.asText(), marks.containsKey(node.asText()) ? "" : "-"));
+      StringJoiner text = new StringJoiner(",");
+      marks.forEach((node, mark) -> text.add(mark + node + (silent.contains(node) ? "!" : "")));
+      return text.toString();
+    }
+
+    private static String cell(String text) {
+      return text.isEmpty() ? "-" : TerminalText.printable(text);
+    }
+  }
+
+  /** Returns a size for people, rounded up. */
+  static String size(long bytes) {
+    return bytes < 1 << 20
+        ? Math.ceilDiv(bytes, 1 << 10) + " KiB"
+        : Math.ceilDiv(bytes, 1 << 20) + " MiB";
+  }
+
+  @Command(
+      name = "split",
+      description = {
+        "Gives the keys with a prefix, or those from one key up to another, a shard of their own.",
+        "Clients go on reading and writing them. See kvcli shard list for the progress."
+      })
+  static final class Split implements Runnable {
+    private final CliContext cli;
+
+    @Mixin private final ShardRange range = new ShardRange();
+
+    @Option(
+        names = "--halve",
+        paramLabel = "SHARD",
+        description = "split this shard in the middle instead; 0 is the first group")
+    private @Nullable Long halve;
+
+    Split(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      if (halve != null && range.isGiven()) {
+        throw new CliException(CliException.USAGE, "give a range or --halve, not both");
+      }
+      JsonNode answer =
+          halve == null
+              ? call(cli, "POST", PATH, JsonText.of(range.fields()))
+              : call(cli, "POST", PATH + "/" + halve + "/split", NOTHING);
+      print(cli, answer, "The keys move to shard " + answer.path("id").asText());
+    }
+  }
+
+  @Command(
+      name = "merge",
+      description = "Gives the keys of a shard to a neighbour or to the first group.")
+  static final class Merge implements Runnable {
+    private final CliContext cli;
+
+    @Parameters(paramLabel = "SHARD", description = "number of the shard, as in kvcli shard list")
+    private long shard;
+
+    @Option(
+        names = "--into",
+        paramLabel = "SHARD",
+        description = "a shard whose range touches it; default the first group")
+    private long into;
+
+    Merge(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode answer = call(cli, "DELETE", PATH + "/" + shard + "?into=" + into, NOTHING);
+      print(
+          cli,
+          answer,
+          "The keys of shard "
+              + shard
+              + (into == 0 ? " return to the first group" : " move to shard " + into));
+    }
+  }
+
+  @Command(
+      name = "move",
+      description = {
+        "Moves a replica of a shard to another node.",
+        "The old replica leaves when the new one has all keys."
+      })
+  static final class Move implements Runnable {
+    private final CliContext cli;
+
+    @Parameters(paramLabel = "SHARD", description = "number of the shard, as in kvcli shard list")
+    private long shard;
+
+    @Option(
+        names = "--from",
+        required = true,
+        paramLabel = "NODE",
+        description = "the node that gives the replica up")
+    private String from = "";
+
+    @Option(
+        names = "--to",
+        paramLabel = "NODE",
+        description = "the node that gets it; default the best one")
+    private @Nullable String to;
+
+    Move(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      byte[] body =
+          JsonText.of(
+              to == null
+                  ? PlainJson.fields("from", from)
+                  : PlainJson.fields("from", from, "to", to));
+      print(
+          cli,
+          call(cli, "POST", PATH + "/" + shard + "/move", body),
+          "Shard " + shard + " moves from " + from + " to " + (to == null ? "another node" : to));
+    }
+  }
+
+  @Command(
+      name = "cancel",
+      description = "Cancels the split or merge of a shard, or the move of one of its replicas.")
+  static final class Cancel implements Runnable {
+    private final CliContext cli;
+
+    @Parameters(paramLabel = "SHARD", description = "number of the shard, as in kvcli shard list")
+    private long shard;
+
+    Cancel(CliContext cli) {
+      this.cli = cli;
+    }
+
+    @Override
+    public void run() {
+      JsonNode answer = call(cli, "POST", PATH + "/" + shard + "/cancel", NOTHING);
+      print(cli, answer, "The move of shard " + shard + " is cancelled");
+    }
+  }
+}

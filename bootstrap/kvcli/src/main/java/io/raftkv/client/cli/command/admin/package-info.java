@@ -1,0 +1,3 @@
+/** The commands for nodes, the cluster and shards. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.client.cli.command.admin;

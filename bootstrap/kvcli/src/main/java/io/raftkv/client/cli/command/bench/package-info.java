@@ -1,0 +1,3 @@
+/** The command bench. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.client.cli.command.bench;

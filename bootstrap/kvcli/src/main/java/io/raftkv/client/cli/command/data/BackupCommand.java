@@ -1,0 +1,98 @@
+package io.raftkv.client.cli.command.data;
+
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.AtomicFile;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.TaskProgress;
+import io.raftkv.client.cli.transport.Download;
+import io.raftkv.client.cli.transport.HttpTransport;
+import java.net.http.HttpHeaders;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The {@code kvcli backup} command, which downloads the whole state to a file. The file gets its
+ * name only when it is complete and on disk.
+ */
+@Command(
+    name = "backup",
+    description = {
+      "Downloads a backup of the whole state, from a running server.",
+      "To restore the backup, use raftkv restore."
+    })
+public final class BackupCommand implements Runnable {
+  private final CliContext cli;
+
+  @Parameters(
+      paramLabel = "FILE",
+      description = "file to write, named FILE.part until it is complete")
+  private Path file = Path.of("");
+
+  @Option(names = "--force", description = "replace FILE if it exists")
+  private boolean force;
+
+  public BackupCommand(CliContext cli) {
+    this.cli = cli;
+  }
+
+  private record Backup(long bytes, long revision, boolean hasQuorum) {}
+
+  @Override
+  public void run() {
+    Backup backup;
+    try (HttpTransport server = cli.connect();
+        TaskProgress progress = cli.progress("Backup", TaskProgress.Unit.MEBIBYTES)) {
+      backup = new AtomicFile(file, force).write(out -> received(server, out, progress));
+    }
+    if (cli.json()) {
+      Map<String, Object> fields =
+          PlainJson.fields(
+              "file", file.toString(),
+              "size", backup.bytes(),
+              "revision", backup.revision(),
+              "status", "success");
+      if (!backup.hasQuorum()) {
+        fields.put("quorum", false);
+      }
+      cli.print(fields);
+    } else {
+      cli.out()
+          .println(
+              "Backed up revision "
+                  + backup.revision()
+                  + " to '"
+                  + file
+                  + "' ("
+                  + backup.bytes()
+                  + " bytes)");
+      if (!backup.hasQuorum()) {
+        cli.out()
+            .println(
+                "The node has no quorum: the newest writes may be missing. Back up again later");
+      }
+    }
+  }
+
+  private static Backup received(HttpTransport server, FileChannel out, TaskProgress progress) {
+    Download download = new Download(out, progress);
+    HttpHeaders headers = server.download(HttpTransport.BACKUP, download).orFail().headers();
+    long length = headers.firstValueAsLong("Content-Length").orElse(-1);
+    long revision = headers.firstValueAsLong("X-Raft-Revision").orElse(-1);
+    if (revision < 0 || length < 0) {
+      throw new CliException(
+          CliException.REFUSED, "the answer is not a backup; is this a RaftKV server?");
+    }
+    if (length != download.received()) {
+      throw new CliException(
+          CliException.UNREACHABLE,
+          "only " + download.received() + " of " + length + " bytes arrived; try again");
+    }
+    boolean hasQuorum = !headers.firstValue("X-Raft-Quorum").orElse("true").equals("false");
+    return new Backup(length, revision, hasQuorum);
+  }
+}

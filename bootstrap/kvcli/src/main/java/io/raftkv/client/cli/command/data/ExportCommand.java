@@ -1,0 +1,214 @@
+package io.raftkv.client.cli.command.data;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.AtomicFile;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.GoDuration;
+import io.raftkv.client.cli.io.JsonText;
+import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.TaskProgress;
+import io.raftkv.client.cli.migrate.Mirror;
+import io.raftkv.client.cli.migrate.etcd.EtcdAccess;
+import io.raftkv.client.cli.migrate.etcd.EtcdStore;
+import io.raftkv.client.cli.migrate.raftkv.KeyRecord;
+import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
+import io.raftkv.client.cli.transport.ChangeFeed;
+import io.raftkv.client.cli.transport.HttpTransport;
+import io.raftkv.client.cli.transport.SseWatch;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * The {@code kvcli export} command, which writes keys and values to a file for {@code kvcli import}
+ * and other programs.
+ */
+@Command(
+    name = "export",
+    description = {
+      "Writes keys and values to a file, one JSON object per line, or to a running etcd.",
+      "All keys of a shard are as of one revision. Times to live are exported as the time that"
+          + " is left. To copy the whole state for a new server, use kvcli backup.",
+      "With --to-etcd, the command copies the keys and leases to etcd, follows the changes"
+          + " in RaftKV until you press Ctrl-C, and compares both sides. It exits with 1 if a"
+          + " key is missing or different. Users and revisions stay behind."
+    })
+public final class ExportCommand implements Runnable {
+  private static final String TO = "--to-etcd";
+
+  private final CliContext cli;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "file to write, named FILE.part until it is complete; - for standard output")
+  private @Nullable String named;
+
+  private String file = "";
+
+  @Option(names = "--prefix", description = "only keys that begin with this text; default all keys")
+  private String prefix = "";
+
+  @Option(names = "--force", description = "replace FILE if it exists")
+  private boolean force;
+
+  @Option(
+      names = TO,
+      paramLabel = "URL",
+      description = "copy the keys to a running etcd, such as http://localhost:2379")
+  private @Nullable String running;
+
+  @Option(
+      names = "--no-follow",
+      description = "end after the copy, instead of following the changes in RaftKV until Ctrl-C")
+  private boolean noFollow;
+
+  @Mixin private final EtcdAccess etcd = new EtcdAccess();
+
+  public ExportCommand(CliContext cli) {
+    this.cli = cli;
+  }
+
+  /** The result of an export. */
+  private record Exported(long keys, long revision) {}
+
+  @Override
+  public void run() {
+    if (running != null) {
+      if (named != null || force) {
+        throw new CliException(CliException.USAGE, "FILE and --force do not go with " + TO);
+      }
+      exportStore(running);
+    } else if (noFollow || etcd.isGiven()) {
+      throw new CliException(CliException.USAGE, "--no-follow and --etcd-… go with " + TO + " URL");
+    } else if (named == null) {
+      throw new CliException(
+          CliException.USAGE, "name the FILE to write, or a running etcd with " + TO + " URL");
+    } else {
+      file = named;
+      exportFile();
+    }
+  }
+
+  private void exportStore(String address) {
+    try (RaftKvStore from = new RaftKvStore(cli::connect);
+        EtcdStore to = etcd.connect(cli, TO, address, from.timeout())) {
+      Mirror.live(cli, from, to, prefix, Mirror.Preparation.NONE, !noFollow);
+    }
+  }
+
+  private void exportFile() {
+    Exported exported = export();
+    if (file.equals("-")) {
+      return; // standard output holds the keys and nothing else
+    }
+    if (cli.json()) {
+      cli.print(
+          PlainJson.fields(
+              "file",
+              file,
+              "count",
+              exported.keys(),
+              "revision",
+              exported.revision(),
+              "status",
+              "success"));
+    } else {
+      cli.out()
+          .println(
+              "Exported %d keys as of revision %d to '%s'"
+                  .formatted(exported.keys(), exported.revision(), file));
+    }
+  }
+
+  private Exported export() {
+    try (HttpTransport server = cli.connect();
+        TaskProgress progress = cli.progress("Export", TaskProgress.Unit.KEYS)) {
+      if (file.equals("-")) {
+        return new Run(server, progress, cli.out()).keys();
+      }
+      return new AtomicFile(Path.of(file), force)
+          .write(channel -> writeTo(channel, server, progress));
+    }
+  }
+
+  private Exported writeTo(FileChannel channel, HttpTransport server, TaskProgress progress)
+      throws IOException {
+    OutputStream out = new BufferedOutputStream(Channels.newOutputStream(channel));
+    try {
+      Exported exported = new Run(server, progress, out).keys();
+      out.flush();
+      return exported;
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  /**
+   * One export. It reads the initial keys of a watch, which the server sends as of one revision.
+   */
+  private final class Run {
+    private final HttpTransport server;
+    private final TaskProgress progress;
+    private final OutputStream out;
+    private long written;
+    private long revision;
+
+    Run(HttpTransport server, TaskProgress progress, OutputStream out) {
+      this.server = server;
+      this.progress = progress;
+      this.out = out;
+    }
+
+    Exported keys() {
+      String target = "/watch?send_initial_value=true&prefix=" + HttpTransport.escaped(prefix);
+      try {
+        new SseWatch(server, target, false, this::take, cli::hint).run();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CliException(CliException.REFUSED, "interrupted; nothing was exported");
+      }
+      return new Exported(written, revision);
+    }
+
+    private boolean take(String type, JsonNode data) {
+      if (type.equals("progress")) {
+        revision = data.path("revision").asLong();
+        return false; // this event follows the last key
+      }
+      byte[] value = ChangeFeed.value(data);
+      if (value != null) {
+        write(data, value);
+      }
+      return true;
+    }
+
+    private void write(JsonNode data, byte[] value) {
+      String keyField = data.has("key_base64") ? "key_base64" : "key";
+      String key = data.path(keyField).asText();
+      Long left =
+          GoDuration.parse(data.path("ttl").asText())
+              .map(found -> Math.max(1, found.toMillis()))
+              .orElse(null);
+      try {
+        out.write(JsonText.of(KeyRecord.of(keyField, key, value, left).jsonFields()));
+        out.write('\n');
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      written++;
+      progress.setDone(written);
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package io.raftkv.client.cli.command.data;
+
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.SeekableInput;
+import io.raftkv.client.cli.io.TaskProgress;
+import io.raftkv.client.cli.migrate.KeyScan;
+import io.raftkv.client.cli.migrate.Mirror;
+import io.raftkv.client.cli.migrate.StepProgress;
+import io.raftkv.client.cli.migrate.etcd.EtcdAccess;
+import io.raftkv.client.cli.migrate.etcd.EtcdSnapshot;
+import io.raftkv.client.cli.migrate.etcd.EtcdStore;
+import io.raftkv.client.cli.migrate.raftkv.FileImport;
+import io.raftkv.client.cli.migrate.raftkv.ImportCheck;
+import io.raftkv.client.cli.migrate.raftkv.RaftKvStore;
+import io.raftkv.client.cli.migrate.raftkv.StoreImport;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The {@code kvcli import} command, which writes the keys of an exported file to the server. */
+@Command(
+    name = "import",
+    description = {
+      "Writes the keys of a file from kvcli export, or of etcd, to the server.",
+      "All keys are checked against the server's limits before the first one is written. Other keys of the"
+          + " server do not change, and times to live start again. If an import stops, the error message says how to"
+          + " continue it.",
+      "With --from-etcd, the command copies the keys and leases of a running etcd, follows"
+          + " the changes there until you press Ctrl-C, and compares both sides. It exits with"
+          + " 1 if a key is missing or different. With --from-etcd-snapshot, it copies the"
+          + " latest version of each key in a file of etcdctl snapshot save.",
+      "If RaftKV has no keys, its revisions go on above those of etcd. Users and roles of"
+          + " etcd stay behind."
+    })
+public final class ImportCommand implements Runnable {
+  private static final String FROM = "--from-etcd";
+  private static final String FROM_FILE = "--from-etcd-snapshot";
+
+  /** The number of keys that a dry run names as those that it would delete. */
+  private static final int NAMED_MAX = 10;
+
+  private final CliContext cli;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "FILE",
+      description = "file or pipe to import; - for the standard input")
+  private @Nullable Path named;
+
+  @Option(
+      names = FROM,
+      paramLabel = "URL",
+      description = "copy the keys of a running etcd, such as http://localhost:2379")
+  private @Nullable String running;
+
+  @Option(
+      names = FROM_FILE,
+      paramLabel = "FILE",
+      description = "copy the keys of a file from etcdctl snapshot save")
+  private @Nullable Path snapshot;
+
+  @Option(names = "--prefix", description = "only keys of etcd that begin with this text")
+  private String prefix = "";
+
+  @Option(
+      names = "--no-follow",
+      description = "end after the copy, instead of following the changes in etcd until Ctrl-C")
+  private boolean noFollow;
+
+  @Mixin private final EtcdAccess etcd = new EtcdAccess();
+
+  @Option(names = "--dry-run", description = "only check the keys, and write nothing")
+  private boolean dryRun;
+
+  @Option(
+      names = "--delete",
+      description =
+          "delete the keys of RaftKV that etcd does not have; with --prefix, only keys that begin with it")
+  private boolean delete;
+
+  @Option(
+      names = "--ignore-quota",
+      description = "begin even if the keys seem not to fit into the server's memory")
+  private boolean ignoreQuota;
+
+  @Option(
+      names = "--skip",
+      paramLabel = "N",
+      description = "skip the first N lines, which are imported already; default 0")
+  private long skip;
+
+  public ImportCommand(CliContext cli) {
+    this.cli = cli;
+  }
+
+  @Override
+  public void run() {
+    if (running != null) {
+      refuseIf(named != null || skip != 0, "FILE and --skip do not", FROM);
+      refuseIf(snapshot != null, FROM_FILE + " does not", FROM);
+      importStore(running);
+    } else if (snapshot != null) {
+      refuseIf(named != null || skip != 0, "another FILE and --skip do not", FROM_FILE);
+      refuseIf(noFollow || etcd.isGiven(), "--no-follow and --etcd-… do not", FROM_FILE);
+      importSnapshot(snapshot);
+    } else if (!prefix.isEmpty() || noFollow || etcd.isGiven()) {
+      throw new CliException(
+          CliException.USAGE, "--prefix, --no-follow and --etcd-… go with " + FROM + " URL");
+    } else if (delete) {
+      throw new CliException(CliException.USAGE, "--delete goes with " + FROM + " or " + FROM_FILE);
+    } else if (named == null) {
+      throw new CliException(
+          CliException.USAGE, "name the FILE to import, or a running etcd with --from-etcd URL");
+    } else {
+      importFile(named);
+    }
+  }
+
+  private static void refuseIf(boolean given, String what, String option) {
+    if (given) {
+      throw new CliException(CliException.USAGE, what + " go with " + option);
+    }
+  }
+
+  private void importStore(String address) {
+    try (RaftKvStore to = new RaftKvStore(cli::connect);
+        EtcdStore from = etcd.connect(cli, FROM, address, to.timeout())) {
+      StoreImport steps = new StoreImport(from, to, prefix, delete, ignoreQuota);
+      if (dryRun) {
+        tryOut(steps, to, "source", address);
+      } else {
+        Mirror.live(cli, from, to, prefix, steps, !noFollow);
+      }
+    }
+  }
+
+  private void importSnapshot(Path path) {
+    try (EtcdSnapshot from = EtcdSnapshot.open(cli, path);
+        RaftKvStore to = new RaftKvStore(cli::connect)) {
+      StoreImport steps = new StoreImport(from, to, prefix, delete, ignoreQuota);
+      if (!dryRun) {
+        Mirror.Copied copied = Mirror.once(cli, from, to, prefix, steps);
+        if (cli.json()) {
+          report("file", path.toString(), copied.keys(), copied.deleted());
+        }
+      } else if (delete || isReachable(to)) {
+        tryOut(steps, to, "file", path.toString());
+      } else {
+        long count = 0;
+        for (KeyScan keys = from.scan(prefix, 0); keys.hasNext(); count++) {
+          var _ = keys.next();
+        }
+        report("file", path.toString(), count, 0);
+      }
+    }
+  }
+
+  /** Makes the checks of an import from etcd, and prints what the import would do. */
+  private void tryOut(StoreImport steps, RaftKvStore to, String kind, String source) {
+    try (StepProgress progress = new StepProgress(cli)) {
+      var _ = steps.check(progress);
+    }
+    hintAtOlder(to);
+    List<String> names = new ArrayList<>();
+    long deleted =
+        !delete
+            ? 0
+            : steps.forEachDeletion(
+                key -> {
+                  if (names.size() < NAMED_MAX) {
+                    names.add(key.name());
+                  }
+                });
+    report(kind, source, steps.keys(), deleted);
+    if (delete && !cli.json()) {
+      names.forEach(name -> cli.out().println("only in RaftKV: " + name));
+      cli.out().println(deleted + " keys would be deleted");
+    }
+  }
+
+  private void importFile(Path file) {
+    if (skip < 0) {
+      throw new CliException(CliException.USAGE, "--skip must be a number of lines, not " + skip);
+    }
+    try (FileChannel input = SeekableInput.open(file, cli.in())) {
+      report("file", file.toString(), importLines(new FileImport(file, input, skip)), 0);
+    } catch (IOException e) {
+      throw FileImport.unreadable(file, e);
+    }
+  }
+
+  /** Returns the number of keys that the server has acknowledged, or that a dry run has checked. */
+  private long importLines(FileImport lines) {
+    if (lines.keys() == 0) {
+      return 0;
+    }
+    try (RaftKvStore to = new RaftKvStore(cli::connect)) {
+      if (dryRun && !isReachable(to)) {
+        return lines.keys();
+      }
+      long keys = new ImportCheck(to, ignoreQuota).run(lines, "", false);
+      if (dryRun) {
+        hintAtOlder(to);
+        return keys;
+      }
+      try (TaskProgress progress = cli.progress("Import", TaskProgress.Unit.KEYS)) {
+        return lines.write(to, progress);
+      }
+    }
+  }
+
+  /** Returns whether a server tells its limits. A dry run can check a file without one. */
+  private boolean isReachable(RaftKvStore to) {
+    try {
+      var _ = to.limits();
+      return true;
+    } catch (CliException fault) {
+      if (fault.exitCode() != CliException.UNREACHABLE) {
+        throw fault;
+      }
+      cli.hint("Only the file is checked, not the limits of the server: " + fault.text());
+      return false;
+    }
+  }
+
+  private void hintAtOlder(RaftKvStore to) {
+    if (to.limits().isOlder()) {
+      cli.hint(
+          "The server is older than kvcli, so scopes and the memory of shards were not checked");
+    }
+  }
+
+  private void report(String kind, String source, long keys, long deleted) {
+    if (cli.json()) {
+      Map<String, Object> fields =
+          PlainJson.fields(kind, source, "count", keys, "dry_run", dryRun, "status", "success");
+      if (delete) {
+        fields.put("deleted", deleted);
+      }
+      cli.print(fields);
+    } else {
+      cli.out()
+          .println(
+              dryRun
+                  ? "'%s' is sound: %d keys would be imported".formatted(source, keys)
+                  : "Imported %d keys from '%s'".formatted(keys, source));
+    }
+  }
+}

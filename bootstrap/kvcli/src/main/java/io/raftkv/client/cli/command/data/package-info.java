@@ -1,0 +1,3 @@
+/** The commands backup, restore, import and export. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.client.cli.command.data;

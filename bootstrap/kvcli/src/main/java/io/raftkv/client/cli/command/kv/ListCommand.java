@@ -1,0 +1,133 @@
+package io.raftkv.client.cli.command.kv;
+
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.context.CommandModel;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.io.TerminalText;
+import io.raftkv.client.cli.io.TextTable;
+import io.raftkv.client.cli.transport.KvTransport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** The {@code kvcli list} command, which prints keys, and their values if asked to. */
+public final class ListCommand implements Runnable {
+  private static final int LIMIT = 1_000;
+
+  private final CliContext cli;
+
+  private @Nullable String start;
+  private String prefix = "";
+  private String delimiter = "";
+  private @Nullable Integer given;
+  private boolean values;
+  private boolean stale;
+
+  public ListCommand(CliContext cli) {
+    this.cli = cli;
+  }
+
+  public CommandSpec spec() {
+    return new CommandModel(this, "list", "Lists keys in ascending order.")
+        .parameter(
+            "PREFIX",
+            false,
+            given -> start = given,
+            "only keys that begin with this text; default all keys")
+        .option(
+            "--prefix",
+            "<prefix>",
+            String.class,
+            prefix,
+            given -> prefix = given,
+            "the same as PREFIX")
+        .option(
+            "--delimiter",
+            "TEXT",
+            String.class,
+            delimiter,
+            given -> delimiter = given,
+            "show keys that have this text after PREFIX as folders; usually /")
+        .option(
+            "--limit",
+            "N",
+            Integer.class,
+            given,
+            number -> given = number,
+            "maximum number of keys; 0 for all; default 1000")
+        .flag(
+            "--values",
+            values,
+            given -> values = given,
+            "also show the values that are short and printable; --json shows every value")
+        .flag("--stale", stale, given -> stale = given, GetCommand.STALE)
+        .spec();
+  }
+
+  @Override
+  public void run() {
+    if (start != null && !prefix.isEmpty()) {
+      throw new CliException(CliException.USAGE, "give one of PREFIX and --prefix");
+    }
+    String begin = start == null ? prefix : start;
+    int limit = given == null ? LIMIT : given;
+    KvTransport.Listing found;
+    try (KvTransport server = cli.keys()) {
+      found = server.list(begin, delimiter, limit, stale, values);
+    }
+    if (cli.json()) {
+      printJson(found, begin, limit);
+    } else if (found.keys().isEmpty() && found.folders().isEmpty()) {
+      cli.out().println("No keys found");
+    } else {
+      String folders = delimiter.isEmpty() ? "" : found.folders().size() + " folders and ";
+      cli.out().println("Found " + folders + found.keys().size() + " keys:");
+      found.folders().forEach(folder -> cli.out().println(cli.shown(folder)));
+      if (values) {
+        printValues(found);
+      } else {
+        found.keys().forEach(key -> cli.out().println(cli.shown(key)));
+      }
+      if (found.hasMore() && given == null) { // whoever sets a limit expects it
+        cli.out().flush();
+        cli.hint("There are more keys; --limit 0 lists all");
+      }
+    }
+  }
+
+  private void printValues(KvTransport.Listing found) {
+    TextTable table = new TextTable();
+    for (int i = 0; i < found.keys().size(); i++) {
+      byte[] value = found.values().get(i).value().toByteArray();
+      String shown = TerminalText.of(value);
+      table.add(found.keys().get(i), shown == null ? "(" + value.length + " bytes)" : shown);
+    }
+    table.print(cli.out());
+  }
+
+  private void printJson(KvTransport.Listing found, String begin, int limit) {
+    List<String> keys = found.keys();
+    Map<String, Object> fields =
+        PlainJson.fields("keys", keys, "count", keys.size(), "prefix", begin, "limit", limit);
+    fields.put("has_more", found.hasMore());
+    if (!delimiter.isEmpty()) {
+      fields.put("folders", found.folders());
+    }
+    if (values) {
+      List<Map<String, Object>> entries = new ArrayList<>();
+      for (int i = 0; i < keys.size(); i++) {
+        KvTransport.Found value = found.values().get(i);
+        Map<String, Object> entry = PlainJson.fields("key", keys.get(i));
+        GetCommand.addValue(entry, value.value().toByteArray());
+        entry.put("version", value.version());
+        entry.put("revision", value.revision());
+        entries.add(entry);
+      }
+      fields.put("entries", entries);
+    }
+    cli.print(fields);
+  }
+}

@@ -1,0 +1,3 @@
+/** The commands for leases, locks and elections. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.client.cli.command.lock;

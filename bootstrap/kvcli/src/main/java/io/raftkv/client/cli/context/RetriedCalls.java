@@ -1,0 +1,82 @@
+package io.raftkv.client.cli.context;
+
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.transport.HttpReply;
+import io.raftkv.client.cli.transport.HttpTransport;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of a command that outlasts an outage of its servers. The caller repeats a request
+ * until it has an answer. Each outage is reported once. Not thread-safe.
+ */
+public final class RetriedCalls implements AutoCloseable {
+  private static final long PAUSE_FIRST_MILLIS = 100;
+  private static final long PAUSE_MAX_MILLIS = 1_000;
+
+  private final CliContext cli;
+  private HttpTransport server;
+  private @Nullable CliException outage;
+  private long pauseMillis = PAUSE_FIRST_MILLIS;
+
+  public RetriedCalls(CliContext cli) {
+    this.cli = cli;
+    this.server = cli.connect();
+  }
+
+  /** Returns the longest time to wait for an answer. */
+  public Duration timeout() {
+    return server.timeout();
+  }
+
+  /** Sends a request, after a pause if the last one failed. Returns null if no server serves it. */
+  public @Nullable HttpReply attempt(String method, String target, byte[] body) {
+    try {
+      if (outage != null) {
+        backOff(outage);
+      }
+      HttpReply answer = server.call(method, target, body);
+      if (answer.isTemporaryFailure()) {
+        answer.orFail();
+      }
+      outage = null;
+      pauseMillis = PAUSE_FIRST_MILLIS;
+      return answer;
+    } catch (CliException fault) {
+      outage = fault;
+      return null;
+    }
+  }
+
+  private void backOff(CliException fault) {
+    if (pauseMillis == PAUSE_FIRST_MILLIS) {
+      cli.hint("Trying again: " + fault.text());
+    }
+    pause(pauseMillis);
+    pauseMillis = Math.min(2 * pauseMillis, PAUSE_MAX_MILLIS);
+    HttpTransport old = server;
+    server = cli.connect(); // reads the TLS files again, which may have been replaced
+    old.close();
+  }
+
+  /** Waits for this time, or until the thread is interrupted. The interrupt stays set. */
+  public static void pause(long millis) {
+    try {
+      Thread.sleep(millis);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Throws the reason if no server has served the last request. */
+  public void failIfUnserved() {
+    if (outage != null) {
+      throw outage;
+    }
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}

@@ -1,0 +1,42 @@
+package io.raftkv.client.cli.io;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** Conversions of values into short text that is safe to print on a terminal. */
+public final class TerminalText {
+  static final int CHARS_MAX = 60;
+
+  /** Line ends, tabs and the like, and the escape character of colours. */
+  private static final String TEXT_CONTROLS = "\t\n\r\f\b\u001b";
+
+  private TerminalText() {}
+
+  /** Returns the value as text, or null if the value is long or not printable text. */
+  public static @Nullable String of(byte[] value) {
+    String text = value.length > 4 * CHARS_MAX ? null : utf8(value);
+    return text == null || text.length() > CHARS_MAX || !text.equals(printable(text)) ? null : text;
+  }
+
+  /** Returns the bytes as text, or null if they are not UTF-8. */
+  public static @Nullable String utf8(byte[] bytes) {
+    try {
+      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+    } catch (CharacterCodingException binary) {
+      return null;
+    }
+  }
+
+  /** Returns whether the bytes are UTF-8 text, without control characters that texts never hold. */
+  public static boolean isText(byte[] bytes) {
+    String text = utf8(bytes);
+    return text != null && text.chars().noneMatch(c -> c < ' ' && TEXT_CONTROLS.indexOf(c) < 0);
+  }
+
+  /** Returns the text with a question mark for each control character and line separator. */
+  public static String printable(String text) {
+    return text.replaceAll("[\\p{Cntrl}\u0080-\u009f\u2028\u2029]", "?");
+  }
+}

@@ -1,0 +1,210 @@
+package io.raftkv.client.cli.migrate.etcd;
+
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.TlsChannelCredentials;
+import io.grpc.stub.AbstractStub;
+import io.grpc.stub.MetadataUtils;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.FileErrors;
+import io.raftkv.client.cli.transport.Tls;
+import io.raftkv.protocol.etcd.AuthGrpc;
+import io.raftkv.protocol.etcd.AuthenticateRequest;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A connection to a running etcd, with the login of a user. Not thread-safe. */
+public final class EtcdConnection implements AutoCloseable {
+  private static final Metadata.Key<String> TOKEN =
+      Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** The header that makes a member of etcd refuse calls while it has no leader. */
+  private static final Metadata.Key<String> HAS_LEADER =
+      Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** The largest response. A range that is larger is read in smaller pages. */
+  private static final int RESPONSE_BYTES_MAX = 32 << 20;
+
+  private static final int PING_SECONDS = 30;
+
+  private final ManagedChannel channel;
+  private final boolean ownsChannel;
+  private final @Nullable Login login;
+  private final Duration timeout;
+  private final EtcdCallErrors faults;
+  private final Metadata headers = new Metadata();
+
+  /** A user of etcd. */
+  record Login(String name, String password) {}
+
+  private EtcdConnection(
+      ManagedChannel channel,
+      boolean ownsChannel,
+      @Nullable Login login,
+      Duration timeout,
+      EtcdCallErrors faults) {
+    this.channel = channel;
+    this.ownsChannel = ownsChannel;
+    this.login = login;
+    this.timeout = timeout;
+    this.faults = faults;
+    headers.put(HAS_LEADER, "true");
+  }
+
+  /**
+   * Connects to etcd, and logs in if a user is given.
+   *
+   * @param tls the TLS settings, or null for plain text
+   * @param timeout the longest time to wait for an answer
+   */
+  public static EtcdConnection open(
+      URI address, @Nullable ChannelCredentials tls, @Nullable Login login, Duration timeout) {
+    requireKnownHost(address);
+    ManagedChannel channel =
+        Grpc.newChannelBuilderForAddress(
+                address.getHost(),
+                address.getPort(),
+                tls == null ? InsecureChannelCredentials.create() : tls)
+            .directExecutor() // the callbacks only add to a queue
+            .maxInboundMessageSize(RESPONSE_BYTES_MAX)
+            .keepAliveTime(PING_SECONDS, TimeUnit.SECONDS)
+            .userAgent("kvcli")
+            .build();
+    EtcdConnection connection =
+        new EtcdConnection(channel, true, login, timeout, new EtcdCallErrors(address));
+    try {
+      connection.logIn();
+      return connection;
+    } catch (CliException fault) {
+      connection.close();
+      throw fault;
+    }
+  }
+
+  /** Returns another access over the same connection, for another thread. Makes no call. */
+  EtcdConnection another() {
+    EtcdConnection other = new EtcdConnection(channel, false, login, timeout, faults);
+    String token = headers.get(TOKEN);
+    if (token != null) {
+      other.headers.put(TOKEN, token);
+    }
+    return other;
+  }
+
+  /** Fails if the host is unknown. The gRPC library would also log a stack trace. */
+  private static void requireKnownHost(URI address) {
+    try {
+      var _ = InetAddress.getByName(address.getHost());
+    } catch (UnknownHostException e) {
+      throw new CliException(
+          CliException.UNREACHABLE,
+          "could not reach etcd at " + address + "; no host of that name is known");
+    }
+  }
+
+  /** Returns TLS settings from PEM files that were checked before. */
+  static ChannelCredentials tls(@Nullable Path caCert, @Nullable Path cert, @Nullable Path key) {
+    TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder();
+    try {
+      if (caCert != null) {
+        tls.trustManager(new ByteArrayInputStream(Tls.read("--etcd-ca-cert", caCert)));
+      }
+      if (cert != null && key != null) {
+        tls.keyManager(
+            new ByteArrayInputStream(Tls.read("--etcd-cert", cert)),
+            new ByteArrayInputStream(Tls.read("--etcd-key", key)));
+      }
+    } catch (IOException e) {
+      throw new CliException(
+          CliException.USAGE, "a certificate for etcd could not be read: " + FileErrors.reason(e));
+    }
+    return tls.build();
+  }
+
+  private void logIn() {
+    Login user = login;
+    if (user == null) {
+      return;
+    }
+    AuthenticateRequest request =
+        AuthenticateRequest.newBuilder().setName(user.name()).setPassword(user.password()).build();
+    headers.removeAll(TOKEN);
+    try {
+      headers.put(TOKEN, stub(AuthGrpc::newBlockingStub).authenticate(request).getToken());
+    } catch (StatusRuntimeException fault) {
+      throw faults.of(fault.getStatus());
+    }
+  }
+
+  /** Creates a stub whose calls end after the timeout. */
+  <S extends AbstractStub<S>> S stub(Function<Channel, S> factory) {
+    return lastingStub(factory).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Creates a stub whose calls may last forever. */
+  <S extends AbstractStub<S>> S lastingStub(Function<Channel, S> factory) {
+    return factory
+        .apply(channel)
+        .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /**
+   * Calls etcd, and again after a new login if the token was too old.
+   *
+   * @throws CliException if etcd cannot be reached or refuses the call
+   */
+  <T> T call(Supplier<T> call) {
+    try {
+      return attempt(call);
+    } catch (StatusRuntimeException fault) {
+      throw faults.of(fault.getStatus());
+    }
+  }
+
+  /** Calls etcd as {@link #call} does, but throws the fault of gRPC. */
+  <T> T attempt(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (StatusRuntimeException fault) {
+      if (login == null || !EtcdCallErrors.isOldToken(fault.getStatus())) {
+        throw fault;
+      }
+      logIn();
+      return call.get();
+    }
+  }
+
+  /** Connects at once after a failure. The caller has its own pauses. */
+  void reconnectNow() {
+    channel.resetConnectBackoff();
+  }
+
+  Duration timeout() {
+    return timeout;
+  }
+
+  EtcdCallErrors faults() {
+    return faults;
+  }
+
+  @Override
+  public void close() {
+    if (ownsChannel) {
+      var _ = channel.shutdownNow();
+    }
+  }
+}

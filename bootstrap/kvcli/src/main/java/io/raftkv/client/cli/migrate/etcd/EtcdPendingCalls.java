@@ -1,0 +1,64 @@
+package io.raftkv.client.cli.migrate.etcd;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The answers to many calls that were sent without waiting for each other. Many leases are renewed
+ * in the time of one call this way. Thread-safe.
+ */
+final class EtcdPendingCalls<T> implements StreamObserver<T> {
+  private final int expected;
+  private final List<T> answers = new ArrayList<>(); // guarded by this
+  private final CompletableFuture<List<T>> all = new CompletableFuture<>();
+
+  EtcdPendingCalls(int expected) {
+    this.expected = expected;
+  }
+
+  @Override
+  public void onNext(T answer) {
+    synchronized (this) {
+      answers.add(answer);
+      if (answers.size() < expected) {
+        return;
+      }
+    }
+    all.complete(answers);
+  }
+
+  @Override
+  public void onError(Throwable fault) {
+    all.completeExceptionally(fault);
+  }
+
+  @Override
+  public void onCompleted() {
+    // One of the calls has ended. The others go on.
+  }
+
+  /**
+   * Waits for all answers.
+   *
+   * @throws io.grpc.StatusRuntimeException if a call fails
+   */
+  List<T> await(Duration atMost) {
+    try {
+      return all.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (ExecutionException e) {
+      throw Status.fromThrowable(e.getCause()).asRuntimeException();
+    } catch (TimeoutException e) {
+      throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw Status.CANCELLED.asRuntimeException();
+    }
+  }
+}

@@ -1,0 +1,296 @@
+package io.raftkv.client.cli.migrate.etcd;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkv.client.cli.bolt.BoltCursor;
+import io.raftkv.client.cli.bolt.BoltReader;
+import io.raftkv.client.cli.bolt.DamagedFileException;
+import io.raftkv.client.cli.context.CliContext;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.FileErrors;
+import io.raftkv.client.cli.io.SeekableInput;
+import io.raftkv.client.cli.io.TaskProgress;
+import io.raftkv.client.cli.migrate.CopySource;
+import io.raftkv.client.cli.migrate.KeyScan;
+import io.raftkv.client.cli.migrate.KeyState;
+import io.raftkv.client.cli.migrate.LeaseSource;
+import io.raftkv.client.cli.migrate.raftkv.SeenKeys;
+import io.raftkv.protocol.etcd.KeyValue;
+import io.raftkv.protocol.etcd.Lease;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A file of {@code etcdctl snapshot save}: a database of etcd, and the SHA-256 of it.
+ *
+ * <p>The bucket {@code key} has a version for each change since the last compaction, in the order
+ * of the revisions. They are read from the end, so that the first version of a key is its latest.
+ */
+public final class EtcdSnapshot implements CopySource {
+  private static final int HASH_BYTES = 32;
+
+  /** The size of a database is a multiple of this one. */
+  private static final int BLOCK_BYTES = 512;
+
+  private static final int PART_BYTES = 1 << 20;
+
+  /** The size of a revision: two numbers with a sign between them. */
+  private static final int REVISION_BYTES = 17;
+
+  private final Path path;
+  private final FileChannel file;
+  private final BoltReader database;
+  private final long bytes;
+  private final SnapshotLeases leases;
+
+  private EtcdSnapshot(Path path, FileChannel file, TaskProgress progress) throws IOException {
+    this.path = path;
+    this.file = file;
+    this.bytes = file.size() - HASH_BYTES;
+    if (bytes < BLOCK_BYTES) {
+      throw fault("it is too short for a snapshot of etcd");
+    }
+    if (file.size() % BLOCK_BYTES == 0) {
+      throw fault(
+          "it has no checksum at its end: it was cut off, or it was copied from the data folder of"
+              + " etcd");
+    }
+    this.database = new BoltReader(file, bytes);
+    verify(progress);
+    this.leases = new SnapshotLeases(readLeases(database));
+  }
+
+  /**
+   * Opens the file and checks all of it.
+   *
+   * @throws CliException if the file is damaged, or is not a snapshot of etcd
+   */
+  public static EtcdSnapshot open(CliContext cli, Path path) {
+    if (Files.isDirectory(path)) {
+      throw new CliException(CliException.USAGE, path + " is a folder; name a file in it");
+    }
+    FileChannel file;
+    try {
+      file = SeekableInput.open(path, cli.in());
+    } catch (IOException e) {
+      throw new CliException(
+          CliException.USAGE, path + " could not be read: " + FileErrors.reason(e));
+    }
+    try (TaskProgress progress = cli.progress("Check", TaskProgress.Unit.MEBIBYTES)) {
+      return new EtcdSnapshot(path, file, progress);
+    } catch (IOException e) {
+      closeQuietly(file);
+      throw fault(path, e);
+    } catch (CliException fault) {
+      closeQuietly(file);
+      throw fault;
+    }
+  }
+
+  private static void closeQuietly(FileChannel file) {
+    try {
+      file.close();
+    } catch (IOException e) {
+      // Nothing was written.
+    }
+  }
+
+  private static CliException fault(Path path, IOException why) {
+    return why instanceof DamagedFileException
+        ? fault(path, String.valueOf(why.getMessage()))
+        : new CliException(
+            CliException.USAGE, path + " could not be read: " + FileErrors.reason(why));
+  }
+
+  private static CliException fault(Path path, String why) {
+    return new CliException(
+        CliException.USAGE,
+        path + " cannot be imported: " + why + "; take a new one with etcdctl snapshot save");
+  }
+
+  private CliException fault(String why) {
+    return fault(path, why);
+  }
+
+  private void verify(TaskProgress progress) throws IOException {
+    progress.setTotal(bytes);
+    MessageDigest hash = SeenKeys.sha256();
+    ByteBuffer part = ByteBuffer.allocate(PART_BYTES);
+    for (long at = 0; at < bytes; at += part.limit()) {
+      part.clear().limit((int) Math.min(PART_BYTES, bytes - at));
+      read(part, at);
+      hash.update(part.flip());
+      progress.setDone(at);
+    }
+    ByteBuffer wanted = ByteBuffer.allocate(HASH_BYTES);
+    read(wanted, bytes);
+    if (!Arrays.equals(wanted.array(), hash.digest())) {
+      throw fault("it is damaged or was cut off, because its checksum is wrong");
+    }
+  }
+
+  private void read(ByteBuffer into, long from) throws IOException {
+    while (into.hasRemaining()) {
+      if (file.read(into, from + into.position()) < 0) {
+        throw fault("it became shorter while it was read");
+      }
+    }
+  }
+
+  private static Map<Long, Long> readLeases(BoltReader database) throws IOException {
+    Map<Long, Long> leases = new HashMap<>();
+    BoltCursor found = database.backwards("lease");
+    for (var each = next(found); each != null; each = next(found)) {
+      Lease lease = Lease.parseFrom(each.value());
+      leases.put(lease.getID(), lease.getTTL());
+    }
+    return leases;
+  }
+
+  private static BoltCursor.@Nullable Element next(@Nullable BoltCursor cursor) throws IOException {
+    return cursor == null ? null : cursor.next();
+  }
+
+  @Override
+  public String name() {
+    return path.toString();
+  }
+
+  /** Reads the latest version of each key. The file has no earlier revision as a whole. */
+  @Override
+  public KeyScan scan(String prefix, long revision) {
+    try {
+      return new Latest(ByteString.copyFromUtf8(prefix));
+    } catch (IOException e) {
+      throw fault(path, e);
+    }
+  }
+
+  @Override
+  public long timeToLive(long lease) {
+    return leases.timeToLive(lease);
+  }
+
+  @Override
+  public Set<Long> living(Collection<Long> wanted) {
+    return leases.living(wanted);
+  }
+
+  @Override
+  public Set<Long> leasesWithoutKeys(Set<Long> except) {
+    Set<Long> unused = new HashSet<>(leases.seconds().keySet());
+    unused.removeAll(except);
+    for (KeyScan keys = scan("", 0); !unused.isEmpty() && keys.hasNext(); ) {
+      unused.remove(keys.next().lease());
+    }
+    return unused;
+  }
+
+  @Override
+  public LeaseSource leases() {
+    return leases;
+  }
+
+  @Override
+  public void close() {
+    closeQuietly(file);
+  }
+
+  /** The latest versions of the keys that exist. */
+  private final class Latest implements KeyScan {
+    private final ByteString prefix;
+    private final SeenKeys seen = new SeenKeys();
+    private final @Nullable BoltCursor versions;
+    private final long revision;
+    private BoltCursor.@Nullable Element version;
+    private @Nullable KeyState key;
+
+    Latest(ByteString prefix) throws IOException {
+      this.prefix = prefix;
+      versions = database.backwards("key");
+      version = EtcdSnapshot.next(versions);
+      long written = version == null ? 1 : revisionOf(version.key());
+      revision = Math.max(written, compacted());
+      advance();
+    }
+
+    /** Returns the revision of the last compaction, which deletes the traces of deleted keys. */
+    private long compacted() throws IOException {
+      long last = 0;
+      BoltCursor facts = database.backwards("meta");
+      for (var fact = EtcdSnapshot.next(facts); fact != null; fact = EtcdSnapshot.next(facts)) {
+        if (ByteString.copyFrom(fact.key().slice()).toStringUtf8().endsWith("CompactRev")) {
+          last = Math.max(last, revisionOf(fact.value()));
+        }
+      }
+      return last;
+    }
+
+    private long revisionOf(ByteBuffer name) throws IOException {
+      if (name.remaining() < REVISION_BYTES) {
+        throw fault("a revision in it has the wrong length");
+      }
+      return name.getLong(name.position());
+    }
+
+    private void advance() throws IOException {
+      key = null;
+      while (key == null && version != null) {
+        key = ifLatest(version);
+        version = EtcdSnapshot.next(versions);
+      }
+    }
+
+    /** Returns the key if this version is wanted, is the key's latest, and is no deletion. */
+    private @Nullable KeyState ifLatest(BoltCursor.Element found) throws IOException {
+      KeyValue content = KeyValue.parseFrom(found.value());
+      boolean deleted = found.key().remaining() > REVISION_BYTES;
+      return content.getKey().startsWith(prefix) && seen.add(content.getKey()) && !deleted
+          ? EtcdKeys.state(content)
+          : null;
+    }
+
+    @Override
+    public long revision() {
+      return revision;
+    }
+
+    @Override
+    public long total() {
+      return UNKNOWN;
+    }
+
+    @Override
+    public boolean hasNext() {
+      return key != null;
+    }
+
+    @Override
+    public KeyState next() {
+      KeyState next = key;
+      if (next == null) {
+        throw new NoSuchElementException();
+      }
+      try {
+        advance();
+      } catch (InvalidProtocolBufferException e) {
+        throw fault("a version in it is damaged");
+      } catch (IOException e) {
+        throw fault(path, e);
+      }
+      return next;
+    }
+  }
+}

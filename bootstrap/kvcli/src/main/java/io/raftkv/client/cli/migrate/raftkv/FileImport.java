@@ -1,0 +1,164 @@
+package io.raftkv.client.cli.migrate.raftkv;
+
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.FileErrors;
+import io.raftkv.client.cli.io.SeekableInput;
+import io.raftkv.client.cli.io.TaskProgress;
+import io.raftkv.client.cli.migrate.CopyWriter;
+import io.raftkv.client.cli.migrate.KeyState;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The import of a file from {@code kvcli export}. Not thread-safe. */
+public final class FileImport implements ImportCheck.Keys {
+  private static final String NOTHING_WRITTEN = "; nothing was written";
+  private static final String BYTE_ORDER_MARK = "\ufeff";
+
+  private final Path file;
+  private final FileChannel input;
+  private final long start;
+  private final long skip;
+  private final long lines;
+  private final List<KeyState> queued = new ArrayList<>();
+  private long keys;
+  private long line;
+  private long queuedBytes;
+  private long written;
+
+  /** The last line whose key the server has acknowledged. */
+  private long done;
+
+  /**
+   * Checks the form of all lines. One open file serves all readings, even if another file takes its
+   * name meanwhile.
+   *
+   * @param skip the number of lines that are imported already
+   */
+  public FileImport(Path file, FileChannel input, long skip) throws IOException {
+    this.file = file;
+    this.input = input;
+    this.start = input.position();
+    this.skip = skip;
+    this.done = skip;
+    forEach(_ -> keys++);
+    this.lines = line;
+    if (skip > lines) {
+      throw new CliException(
+          CliException.USAGE, file + " has " + lines + " lines, fewer than --skip " + skip);
+    }
+  }
+
+  /** Returns the number of keys after the skipped lines. */
+  public long keys() {
+    return keys;
+  }
+
+  @Override
+  public void forEach(Consumer<KeyState> each) {
+    read(each, () -> NOTHING_WRITTEN);
+  }
+
+  /** Writes the keys, and returns how many the server has acknowledged. */
+  public long write(RaftKvStore to, TaskProgress progress) {
+    progress.setTotal(keys);
+    read(
+        key -> {
+          if (CopyWriter.isFull(to, queued.size(), queuedBytes, key)) {
+            send(to);
+            done = line - 1;
+            progress.setDone(written);
+          }
+          queued.add(key);
+          queuedBytes += key.bytes();
+        },
+        this::howToContinue);
+    if (line != lines) {
+      throw new CliException(
+          CliException.REFUSED,
+          "%s changed during the import, from %d to %d lines; %d keys were written; import it again once it is complete"
+              .formatted(file, lines, line, written));
+    }
+    send(to);
+    return written;
+  }
+
+  private void send(RaftKvStore to) {
+    try {
+      var _ = to.write(queued); // these keys have no leases
+    } catch (CliException fault) {
+      int code = fault instanceof RaftKvStore.Busy ? CliException.REFUSED : fault.exitCode();
+      throw new CliException(code, fault.text() + howToContinue());
+    }
+    written += queued.size();
+    queued.clear();
+    queuedBytes = 0;
+  }
+
+  /** Returns how to continue. Keys with an unknown outcome are written again, without harm. */
+  private String howToContinue() {
+    String name = SeekableInput.isStream(file) ? file + " and the same input" : file.toString();
+    return done == 0
+        ? "; stopped at the first lines, start again with kvcli import " + name
+        : "; stopped after line %d of %d, continue with kvcli import --skip %d %s"
+            .formatted(done, lines, done, name);
+  }
+
+  /**
+   * Reads the file, and passes on the keys after the skipped lines.
+   *
+   * @param consequence the end of an error message, which tells how much is written
+   */
+  private void read(Consumer<KeyState> each, Supplier<String> consequence) {
+    line = 0;
+    try {
+      // The reader stays open, because closing it would close the input.
+      var reader = new BufferedReader(Channels.newReader(input.position(start), charset()));
+      for (String text = reader.readLine(); text != null; text = reader.readLine()) {
+        line++;
+        String json = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
+        KeyState key = json.isBlank() ? null : KeyRecord.parse(json);
+        if (key != null && line > skip) {
+          each.accept(key);
+        }
+      }
+    } catch (KeyRecord.BadLine e) {
+      throw new CliException(
+          CliException.USAGE,
+          "line %d of %s: %s".formatted(line, file, e.getMessage()) + consequence.get());
+    } catch (CharacterCodingException e) {
+      throw new CliException(
+          CliException.USAGE,
+          "%s is not UTF-8 text after line %d".formatted(file, line) + consequence.get());
+    } catch (IOException e) {
+      throw unreadable(file, e, consequence.get());
+    }
+  }
+
+  /** Returns UTF-16 if the file has its byte-order mark, as those of Windows PowerShell do. */
+  private Charset charset() throws IOException {
+    ByteBuffer first = ByteBuffer.allocate(2);
+    input.read(first, start);
+    char mark = first.getChar(0);
+    return mark == 0xfeff || mark == 0xfffe ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+  }
+
+  public static CliException unreadable(Path file, IOException why) {
+    return unreadable(file, why, NOTHING_WRITTEN);
+  }
+
+  private static CliException unreadable(Path file, IOException why, String consequence) {
+    return new CliException(
+        CliException.USAGE, file + " could not be read: " + FileErrors.reason(why) + consequence);
+  }
+}

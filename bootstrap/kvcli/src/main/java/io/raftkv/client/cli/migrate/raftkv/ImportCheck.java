@@ -1,0 +1,158 @@
+package io.raftkv.client.cli.migrate.raftkv;
+
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.migrate.KeyScan;
+import io.raftkv.client.cli.migrate.KeyState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The check that RaftKV takes all keys of a source, before the first one is written. */
+public final class ImportCheck {
+  /** The number of refused keys that are named. */
+  private static final int NAMED_MAX = 10;
+
+  /** The memory by which a server counts a key, besides its bytes; as in its Footprint. */
+  private static final int KEY_BYTES = 140;
+
+  private static final int EXPIRY_BYTES = 80;
+  private static final int SMALL_VALUE_BYTES = 1 << 20;
+  private static final int REGION_BYTES = 8 << 20;
+  private static final int ARRAY_HEADER_BYTES = 16;
+
+  private final RaftKvStore to;
+  private final ImportLimits limits;
+  private final List<ImportLimits.Quota> quotas;
+  private final List<String> objections = new ArrayList<>();
+  private long refused;
+  private long keys;
+
+  /** The keys of a source, which can be read more than once. */
+  @FunctionalInterface
+  interface Keys {
+    void forEach(Consumer<KeyState> each);
+  }
+
+  /**
+   * Asks the server for its limits.
+   *
+   * @param ignoresQuota whether to leave out the check of the memory
+   */
+  public ImportCheck(RaftKvStore to, boolean ignoresQuota) {
+    this.to = to;
+    this.limits = to.limits();
+    this.quotas = ignoresQuota ? List.of() : limits.quotas();
+  }
+
+  /**
+   * Checks the keys, and returns their number. Call this once.
+   *
+   * @param prefix the text with which all keys begin
+   * @param deletes whether the server's other keys with the prefix will be deleted first
+   * @throws CliException if the server would refuse a key, or has no room for all
+   */
+  public long run(Keys source, String prefix, boolean deletes) {
+    Memory most = new Memory();
+    source.forEach(
+        key -> {
+          check(key);
+          most.add(key);
+        });
+    if (refused > 0) {
+      throw new CliException(
+          CliException.REFUSED,
+          refused == 1
+              ? objections.getFirst() + "; nothing was written"
+              : "the server refuses %d keys; nothing was written\n  %s%s"
+                  .formatted(
+                      refused,
+                      String.join("\n  ", objections),
+                      refused > NAMED_MAX ? "\n  …" : ""));
+    }
+    String shortage =
+        most.shortage() == null ? null : exactMemory(source, prefix, deletes).shortage();
+    if (shortage != null) {
+      throw new CliException(CliException.REFUSED, shortage + "; nothing was written");
+    }
+    return keys;
+  }
+
+  private void check(KeyState key) {
+    keys++;
+    String objection = limits.objection(key);
+    if (objection != null && refused++ < NAMED_MAX) {
+      objections.add("the key " + key.name() + " " + objection);
+    }
+  }
+
+  /** Counts each key once, and less the keys that the import replaces or deletes. */
+  private Memory exactMemory(Keys source, String prefix, boolean deletes) {
+    SeenKeys imported = new SeenKeys();
+    source.forEach(key -> imported.add(key.key()));
+    Memory memory = new Memory();
+    for (KeyScan stored = to.scan(prefix, RaftKvKeys.LATEST); stored.hasNext(); ) {
+      KeyState key = stored.next();
+      if (deletes || imported.contains(key.key())) {
+        memory.count(key, -1);
+      }
+    }
+    SeenKeys counted = new SeenKeys();
+    source.forEach(
+        key -> {
+          if (counted.add(key.key())) {
+            memory.add(key);
+          }
+        });
+    return memory;
+  }
+
+  private long footprint(KeyState key) {
+    long array = key.valueBytes() + (long) ARRAY_HEADER_BYTES;
+    long inRegions =
+        array <= REGION_BYTES ? REGION_BYTES / (REGION_BYTES / array) : 2L * REGION_BYTES;
+    return (key.valueBytes() <= SMALL_VALUE_BYTES ? key.valueBytes() : inRegions)
+        + KEY_BYTES
+        + limits.rootBytes()
+        + key.key().size()
+        + (key.isTemporary() ? EXPIRY_BYTES : 0);
+  }
+
+  /** The memory that an import adds to each quota, in bytes. */
+  private final class Memory {
+    private final long[] added = new long[quotas.size()];
+
+    /** The name of the first key that each quota has no room for. */
+    private final @Nullable String[] beyond = new String[quotas.size()];
+
+    void count(KeyState key, int sign) {
+      for (int i = 0; i < added.length; i++) {
+        added[i] += quotas.get(i).keys().contains(key.key()) ? sign * footprint(key) : 0;
+      }
+    }
+
+    void add(KeyState key) {
+      count(key, 1);
+      for (int i = 0; i < added.length; i++) {
+        if (beyond[i] == null && added[i] > free(i)) {
+          beyond[i] = key.name();
+        }
+      }
+    }
+
+    private long free(int quota) {
+      return Math.max(0, quotas.get(quota).bytes() - quotas.get(quota).usedBytes());
+    }
+
+    /** Returns which quota is too small, with the cure; null if none is. */
+    @Nullable String shortage() {
+      for (int i = 0; i < added.length; i++) {
+        if (beyond[i] != null) {
+          return "there is no room for the keys from %s on: the import needs %d bytes of memory, and %s leaves %d of %d; raise it, delete keys, or try with --ignore-quota"
+              .formatted(beyond[i], added[i], quotas.get(i).name(), free(i), quotas.get(i).bytes());
+        }
+      }
+      return null;
+    }
+  }
+}

@@ -1,0 +1,301 @@
+package io.raftkv.client.cli.migrate.raftkv;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.JsonText;
+import io.raftkv.client.cli.io.PlainJson;
+import io.raftkv.client.cli.migrate.CopyTarget;
+import io.raftkv.client.cli.migrate.KeyScan;
+import io.raftkv.client.cli.migrate.KeyState;
+import io.raftkv.client.cli.migrate.LeaseSource;
+import io.raftkv.client.cli.migrate.LiveSource;
+import io.raftkv.client.cli.transport.CallErrors;
+import io.raftkv.client.cli.transport.HttpReply;
+import io.raftkv.client.cli.transport.HttpTransport;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** A RaftKV store from which keys are copied, or to which they are copied, over HTTP. */
+public final class RaftKvStore implements LiveSource, CopyTarget {
+  private static final byte[] NOTHING = {};
+  private static final int NOT_FOUND = 404;
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final int UNAVAILABLE = 503;
+  private static final Duration RATE_PAUSE = Duration.ofMillis(250);
+
+  /** The greatest number of keys in a batch. Other writes wait for a batch to be applied. */
+  private static final int BATCH_KEYS = 500;
+
+  /** The longest time to live of a lease in seconds, a year. */
+  private static final long LEASE_SECONDS_MAX = 31_536_000;
+
+  /** The place that a message about a batch names. */
+  private static final Pattern PLACE = Pattern.compile("^operations\\[([0-9]{1,4})]: ");
+
+  private final Supplier<HttpTransport> servers;
+  private final HttpTransport server;
+  private @Nullable ImportLimits limits;
+
+  /** The fault of a server that has answered, but cannot serve now. */
+  static final class Busy extends CliException {
+    private static final long serialVersionUID = 1L;
+
+    Busy(String text) {
+      super(UNREACHABLE, text);
+    }
+  }
+
+  /** Creates access to the servers that the supplier connects to. */
+  public RaftKvStore(Supplier<HttpTransport> servers) {
+    this.servers = servers;
+    this.server = servers.get();
+  }
+
+  @Override
+  public String name() {
+    return "RaftKV";
+  }
+
+  /** Returns the longest time to wait for an answer. */
+  public Duration timeout() {
+    return server.timeout();
+  }
+
+  @Override
+  public LeaseSource leases() {
+    return another();
+  }
+
+  @Override
+  public RaftKvStore another() {
+    return new RaftKvStore(servers);
+  }
+
+  /** Returns the limits of the server, as it told them at the first call. */
+  public ImportLimits limits() {
+    if (limits == null) {
+      limits = ImportLimits.of(this);
+    }
+    return limits;
+  }
+
+  /** Returns a key from the JSON of a list or a watch. */
+  static KeyState state(JsonNode json) {
+    ByteString key = bytes(json, "key", "key_base64");
+    if (!json.has("value") && !json.has("value_base64")) {
+      return KeyState.absent(key);
+    }
+    JsonNode lease = json.path("lease");
+    JsonNode seconds = json.path("ttl_seconds");
+    return new KeyState(
+        key,
+        bytes(json, "value", "value_base64"),
+        lease.isTextual() ? HexFormat.fromHexDigitsToLong(lease.asText()) : 0,
+        seconds.isNumber() ? 1000 * Math.max(1, seconds.asLong()) : 0);
+  }
+
+  private static ByteString bytes(JsonNode json, String textName, String base64Name) {
+    JsonNode base64 = json.path(base64Name);
+    return base64.isTextual()
+        ? ByteString.copyFrom(Base64.getDecoder().decode(base64.asText()))
+        : ByteString.copyFromUtf8(json.path(textName).asText());
+  }
+
+  /** Sends a request. While the rate limit refuses it, tries again until the timeout. */
+  HttpReply call(String method, String target, byte[] body) {
+    long deadline = System.nanoTime() + timeout().toNanos();
+    HttpReply answer = server.call(method, target, body);
+    while (answer.status() == TOO_MANY_REQUESTS
+        && answer.json().path("code").asText().equals("rate_limited")
+        && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(RATE_PAUSE.toNanos());
+      answer = server.call(method, target, body);
+    }
+    if (answer.status() == UNAVAILABLE || answer.status() == TOO_MANY_REQUESTS) {
+      throw new Busy(CallErrors.message(answer.json().path("error").asText()));
+    }
+    return answer;
+  }
+
+  private JsonNode read(String target) {
+    return call("GET", target, NOTHING).orFail().json();
+  }
+
+  @Override
+  public KeyScan scan(String prefix, long revision) {
+    return new RaftKvKeys(this, prefix, revision);
+  }
+
+  @Override
+  public long revision(String prefix) {
+    return read("/keys?limit=1&prefix=" + HttpTransport.escaped(prefix)).path("revision").asLong();
+  }
+
+  @Override
+  public boolean has(ByteString key) {
+    StringBuilder path = new StringBuilder("/keys/");
+    for (byte each : key.toByteArray()) {
+      path.append('%').append(HexFormat.of().withUpperCase().toHexDigits(each));
+    }
+    HttpReply answer = call("HEAD", path.toString(), NOTHING);
+    return answer.status() != NOT_FOUND && answer.orFail().status() > 0;
+  }
+
+  @Override
+  public RaftKvChanges follow(String prefix, long revision, Consumer<Object> events) {
+    var _ = revision(prefix); // fails if no server can be reached
+    return new RaftKvChanges(servers.get(), prefix, revision, events);
+  }
+
+  @Override
+  public long timeToLive(long lease) {
+    HttpReply answer = call("GET", path(lease) + "?keys=0", NOTHING);
+    return answer.status() == NOT_FOUND ? 0 : answer.orFail().json().path("ttl_seconds").asLong();
+  }
+
+  private static String path(long lease) {
+    return "/leases/" + HexFormat.of().toHexDigits(lease);
+  }
+
+  @Override
+  public Set<Long> living(Collection<Long> leases) {
+    Set<Long> living = allLeases();
+    living.retainAll(leases);
+    return living;
+  }
+
+  @Override
+  public Set<Long> leasesWithoutKeys(Set<Long> except) {
+    Set<Long> leases = allLeases();
+    leases.removeAll(except);
+    leases.removeIf(
+        lease -> !call("GET", path(lease) + "?keys=1", NOTHING).json().path("keys").isEmpty());
+    return leases;
+  }
+
+  private Set<Long> allLeases() {
+    Set<Long> living = new HashSet<>();
+    String cursor = "";
+    do {
+      JsonNode page = read("/leases?limit=0&cursor=" + cursor);
+      page.path("leases")
+          .forEach(each -> living.add(HexFormat.fromHexDigitsToLong(each.path("id").asText())));
+      cursor = page.path("next_cursor").asText();
+    } while (!cursor.isEmpty());
+    return living;
+  }
+
+  /** Lets revisions leap ahead if the store is empty. Else the leap would end all its watches. */
+  @Override
+  public @Nullable String prepare(String prefix, long revision) {
+    JsonNode wanted = read("/keys?limit=1&prefix=" + HttpTransport.escaped(prefix));
+    HttpReply any = prefix.isEmpty() ? null : call("GET", "/keys?limit=1", NOTHING);
+    JsonNode found = any == null || any.status() != 200 ? wanted : any.json();
+    String why = "it has keys already";
+    if (found.path("count").asInt() == 0) {
+      HttpReply leapt =
+          call("POST", "/admin/revision", JsonText.of(PlainJson.fields("above", revision)));
+      if (leapt.status() == 200) {
+        return null;
+      }
+      why = leapt.json().path("error").asText();
+    }
+    return found.path("revision").asLong() > revision
+        ? null
+        : "RaftKV's revisions stay below those of the source, because "
+            + why
+            + ". Programs that remember a revision must read their keys again";
+  }
+
+  @Override
+  public int keysAtOnce() {
+    return BATCH_KEYS;
+  }
+
+  @Override
+  public boolean write(List<KeyState> keys) {
+    return WriteRequests.of(keys, limits()).stream().allMatch(this::send);
+  }
+
+  private boolean send(WriteRequests.Request request) {
+    HttpReply answer = call(request.method(), request.target(), request.body().toByteArray());
+    if (answer.status() < 300) {
+      return true;
+    }
+    JsonNode json = answer.json();
+    if (json.path("code").asText().equals("lease_not_found")) {
+      return false;
+    }
+    CliException fault = answer.fault();
+    List<KeyState> keys = request.keys();
+    Matcher place = PLACE.matcher(fault.text());
+    boolean isPlaced = place.find();
+    String key = keys.get(isPlaced ? Integer.parseInt(place.group(1)) : 0).name();
+    String what = isPlaced || keys.size() == 1 ? "the key " : "the batch that begins with the key ";
+    throw new CliException(
+        fault.exitCode(), what + key + " was refused: " + place.replaceFirst(""));
+  }
+
+  @Override
+  public void grant(long lease, long seconds) {
+    var fields =
+        PlainJson.fields(
+            "id",
+            HexFormat.of().toHexDigits(lease),
+            "ttl",
+            Math.min(seconds, LEASE_SECONDS_MAX) + "s");
+    for (int attempt = 0; attempt < 2; attempt++) { // a lease that exists may end at any time
+      HttpReply answer = call("POST", "/leases", JsonText.of(fields));
+      if (!answer.json().path("code").asText().equals("lease_exists")) {
+        var _ = answer.orFail();
+        return;
+      }
+      if (timeToLive(lease) > 0) {
+        return;
+      }
+    }
+    throw new CliException(
+        CliException.REFUSED,
+        "the lease %016x belongs to another user of RaftKV; let it end, or import as an admin"
+            .formatted(lease));
+  }
+
+  @Override
+  public Set<Long> renew(Collection<Long> leases) {
+    Set<Long> ended = new HashSet<>();
+    for (long lease : leases) {
+      HttpReply answer = call("POST", path(lease) + "/renew", NOTHING);
+      if (answer.status() == NOT_FOUND) {
+        ended.add(lease);
+      } else {
+        var _ = answer.orFail();
+      }
+    }
+    return ended;
+  }
+
+  @Override
+  public void revoke(long lease) {
+    HttpReply answer = call("DELETE", path(lease), NOTHING);
+    if (answer.status() != NOT_FOUND) {
+      var _ = answer.orFail();
+    }
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}

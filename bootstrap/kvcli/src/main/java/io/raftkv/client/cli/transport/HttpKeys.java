@@ -1,0 +1,164 @@
+package io.raftkv.client.cli.transport;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.client.ByteSequence;
+import io.raftkv.client.DeletedRange;
+import io.raftkv.client.cli.io.CliException;
+import io.raftkv.client.cli.io.JsonText;
+import io.raftkv.client.cli.io.PlainJson;
+import java.net.http.HttpHeaders;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Access to keys over HTTP. */
+public final class HttpKeys implements KvTransport {
+  private static final byte[] NOTHING = {};
+  private static final int METHOD_NOT_ALLOWED = 405;
+  private static final int CONFLICT = 409;
+  private static final String STALE = "consistency=stale";
+
+  private final HttpTransport server;
+
+  public HttpKeys(HttpTransport server) {
+    this.server = server;
+  }
+
+  public static String path(String key) {
+    return "/keys/" + HttpTransport.escaped(key);
+  }
+
+  @Override
+  public @Nullable Found get(String key, boolean stale, long revision) {
+    List<String> parameters = new ArrayList<>();
+    if (stale) {
+      parameters.add(STALE);
+    }
+    if (revision > 0) {
+      parameters.add("revision=" + revision);
+    }
+    String query = parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
+    HttpReply answer = server.call("GET", path(key) + query, NOTHING);
+    if (answer.status() == 404 && answer.json().path("code").asText().equals("key_not_found")) {
+      return null;
+    }
+    HttpHeaders headers = answer.orFail().headers();
+    String tag = headers.firstValue("ETag").orElse("").replaceAll("[^0-9]", "");
+    return new Found(
+        ByteSequence.of(answer.body().bytes()),
+        headers.firstValueAsLong("X-Raft-Version").orElse(0),
+        tag.isEmpty() ? 0 : Long.parseLong(tag));
+  }
+
+  @Override
+  public void put(String key, byte[] value, @Nullable String ttl, @Nullable String lease) {
+    List<String> parameters = new ArrayList<>();
+    if (ttl != null) {
+      parameters.add("ttl=" + HttpTransport.escaped(ttl));
+    }
+    if (lease != null) {
+      parameters.add("lease=" + HttpTransport.escaped(lease));
+    }
+    String query = parameters.isEmpty() ? "" : "?" + String.join("&", parameters);
+    var _ = server.call("PUT", path(key) + query, value).orFail();
+  }
+
+  @Override
+  public void delete(String key) {
+    var _ = server.call("DELETE", path(key), NOTHING).orFail();
+  }
+
+  @Override
+  public DeletedRange deletePrefix(String prefix) {
+    String target =
+        "/keys?prefix=" + HttpTransport.escaped(prefix) + (prefix.isEmpty() ? "&all=true" : "");
+    HttpReply answer = server.call("DELETE", target, NOTHING);
+    if (answer.status() == METHOD_NOT_ALLOWED) {
+      throw new CliException(
+          CliException.REFUSED,
+          "the server cannot delete by prefix, which needs RaftKV 1.0.0 or newer; nothing was"
+              + " deleted");
+    }
+    JsonNode json = answer.orFail().json();
+    return new DeletedRange(json.path("revision").asLong(), json.path("deleted").asLong());
+  }
+
+  @Override
+  public Listing list(String prefix, int limit, boolean stale, boolean values) {
+    return list(prefix, "", limit, stale, values);
+  }
+
+  @Override
+  public Listing list(String prefix, String delimiter, int limit, boolean stale, boolean values) {
+    List<String> keys = new ArrayList<>();
+    List<String> folders = new ArrayList<>();
+    List<Found> found = new ArrayList<>();
+    String cursor = "";
+    do {
+      int wanted = limit <= 0 ? 0 : limit - keys.size() - folders.size();
+      String target =
+          "/keys?limit="
+              + wanted
+              + "&prefix="
+              + HttpTransport.escaped(prefix)
+              + "&cursor="
+              + cursor
+              + (delimiter.isEmpty() ? "" : "&delimiter=" + HttpTransport.escaped(delimiter))
+              + (stale ? "&" + STALE : "")
+              + (values ? "&values=true" : "");
+      JsonNode page = server.call("GET", target, NOTHING).orFail().json();
+      page.path("keys").forEach(key -> keys.add(key.asText()));
+      page.path("folders").forEach(folder -> folders.add(folder.asText()));
+      page.path("entries").forEach(entry -> found.add(found(entry)));
+      cursor = page.path("next_cursor").asText();
+    } while (!cursor.isEmpty() && (limit <= 0 || keys.size() + folders.size() < limit));
+    return new Listing(keys, found, folders, !cursor.isEmpty());
+  }
+
+  private static Found found(JsonNode entry) {
+    byte[] value = Base64.getDecoder().decode(entry.path("value_base64").asText());
+    return new Found(
+        ByteSequence.of(value),
+        entry.path("version").asLong(),
+        entry.path("mod_revision").asLong());
+  }
+
+  @Override
+  public long compareAndSwap(String key, long expected, String value) {
+    byte[] body = JsonText.of(PlainJson.fields("expected_version", expected, "new_value", value));
+    HttpReply answer = server.call("POST", path(key) + "/cas", body);
+    if (answer.status() == CONFLICT) {
+      throw KvTransport.mismatch(answer.json().path("current_version").asLong());
+    }
+    return answer.orFail().json().path("version").asLong();
+  }
+
+  @Override
+  public TimeLeft timeToLive(String key) {
+    return left(server.call("GET", path(key) + "/ttl", NOTHING));
+  }
+
+  @Override
+  public TimeLeft setTimeToLive(String key, String ttl) {
+    String target = path(key) + "/ttl?ttl=" + HttpTransport.escaped(ttl);
+    return left(server.call("PUT", target, NOTHING));
+  }
+
+  private static TimeLeft left(HttpReply answer) {
+    JsonNode json = answer.orFail().json();
+    Map<String, ?> fields =
+        JsonText.MAPPER.convertValue(
+            json,
+            JsonText.MAPPER
+                .getTypeFactory()
+                .constructMapType(Map.class, String.class, Object.class));
+    return new TimeLeft(fields, json.path("ttl").isNull() ? null : json.path("ttl").asText());
+  }
+
+  @Override
+  public void close() {
+    server.close();
+  }
+}

@@ -1,0 +1,70 @@
+package io.raftkv.client.cli.transport;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkv.client.cli.io.TerminalText;
+import java.net.URI;
+import java.net.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The detection of servers that are not RaftKV servers, from their answers. */
+final class NonRaftKvDetector {
+  private static final int NO_CONTENT = 204;
+  private static final int WORDS_MAX = 60;
+  private static final Pattern TITLE =
+      Pattern.compile("<title[^>]*>([^<]+)</title>", Pattern.CASE_INSENSITIVE);
+
+  private NonRaftKvDetector() {}
+
+  /**
+   * Returns whether the answer has the marks of a RaftKV server. Each answer of one has an {@code
+   * X-Request-ID}, which other servers may send as well. If a proxy removes headers, an answer of a
+   * RaftKV server may lack the marks.
+   */
+  static boolean isMarked(HttpReply answer) {
+    HttpHeaders headers = answer.headers();
+    if (headers.map().keySet().stream().anyMatch(name -> isRaftHeader(name))) {
+      return true;
+    }
+    String type = headers.firstValue("Content-Type").orElse("");
+    return headers.firstValue("X-Request-ID").isPresent()
+        && (answer.status() == NO_CONTENT || type.startsWith("application/json"));
+  }
+
+  private static boolean isRaftHeader(String name) {
+    return name.regionMatches(true, 0, "X-Raft-", 0, "X-Raft-".length());
+  }
+
+  /** Returns whether an answer to {@code GET /ready} is from a RaftKV server. */
+  static boolean hasStatus(HttpReply answer) {
+    JsonNode status = answer.json();
+    return status.path("state").isTextual() && status.path("leader").isTextual();
+  }
+
+  /** Returns a message that says what the server seems to be instead. */
+  static String describe(URI server, HttpReply answer) {
+    HttpHeaders headers = answer.headers();
+    String location = headers.firstValue("Location").orElse("");
+    if (answer.status() >= 300 && answer.status() < 400 && !location.isEmpty()) {
+      return server
+          + " is not a RaftKV server: it redirects to "
+          + shortened(location)
+          + "; check --server";
+    }
+    String software = headers.firstValue("Server").map(NonRaftKvDetector::shortened).orElse("");
+    Matcher title = TITLE.matcher(new String(answer.body().bytes(), StandardCharsets.UTF_8));
+    return server
+        + " is not a RaftKV server, but seems to be "
+        + (software.isEmpty() ? "another web server" : "a web server, " + software)
+        + (title.find() ? " with the page \"" + shortened(title.group(1).strip()) + "\"" : "")
+        + " (status "
+        + answer.status()
+        + "); check --server";
+  }
+
+  private static String shortened(String text) {
+    String printable = TerminalText.printable(text);
+    return printable.length() <= WORDS_MAX ? printable : printable.substring(0, WORDS_MAX) + "…";
+  }
+}

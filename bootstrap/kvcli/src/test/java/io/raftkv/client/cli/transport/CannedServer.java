@@ -1,0 +1,111 @@
+package io.raftkv.client.cli.transport;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+
+/** A server with prepared answers that records its requests. */
+public final class CannedServer implements AutoCloseable {
+  private final HttpServer server;
+  private final Function<String, Reply> answers;
+  private final List<String> requests = Collections.synchronizedList(new ArrayList<>());
+
+  /**
+   * A response with its status.
+   *
+   * @param foreign whether the response lacks the headers that a RaftKV server always sends
+   */
+  public record Reply(int status, String body, boolean foreign) {
+    public Reply(int status, String body) {
+      this(status, body, false);
+    }
+
+    public static Reply ok(String body) {
+      return new Reply(200, body);
+    }
+  }
+
+  private CannedServer(HttpServer server, Function<String, Reply> answers) {
+    this.server = server;
+    this.answers = answers;
+    server.createContext("/", this::serve);
+    server.start();
+  }
+
+  public static CannedServer http(String host, String answer) throws IOException {
+    return new CannedServer(HttpServer.create(anyPort(host), 0), request -> Reply.ok(answer));
+  }
+
+  /** Creates a server that maps a request, as {@link #requests} returns it, to an answer. */
+  public static CannedServer answering(Function<String, Reply> answers) throws IOException {
+    return new CannedServer(HttpServer.create(anyPort("127.0.0.1"), 0), answers);
+  }
+
+  /** Creates a TLS server that requires a client certificate. */
+  public static CannedServer https(SSLContext context, String answer) throws IOException {
+    HttpsServer server = HttpsServer.create(anyPort("127.0.0.1"), 0);
+    server.setHttpsConfigurator(
+        new HttpsConfigurator(context) {
+          @Override
+          public void configure(HttpsParameters parameters) {
+            SSLParameters wanted = context.getDefaultSSLParameters();
+            wanted.setNeedClientAuth(true);
+            parameters.setSSLParameters(wanted);
+          }
+        });
+    return new CannedServer(server, request -> Reply.ok(answer));
+  }
+
+  private static InetSocketAddress anyPort(String host) {
+    return new InetSocketAddress(InetAddress.ofLiteral(host), 0);
+  }
+
+  private void serve(HttpExchange exchange) throws IOException {
+    String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+    String request = exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + body;
+    requests.add(request);
+    Reply reply = answers.apply(request);
+    byte[] answer = reply.body().getBytes(StandardCharsets.UTF_8);
+    if (!reply.foreign()) {
+      exchange.getResponseHeaders().set("X-Request-ID", "r-1");
+      exchange.getResponseHeaders().set("X-Raft-State", "standalone");
+      if (request.startsWith("GET /watch")) {
+        exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
+      }
+    }
+    exchange.sendResponseHeaders(reply.status(), answer.length == 0 ? -1 : answer.length);
+    exchange.getResponseBody().write(answer);
+    exchange.close();
+  }
+
+  public int port() {
+    return server.getAddress().getPort();
+  }
+
+  /** Returns the method, target and body of each request, in order and with spaces between them. */
+  public List<String> requests() {
+    return List.copyOf(requests);
+  }
+
+  /** Returns the requests that are no GET. */
+  public List<String> writes() {
+    return requests().stream().filter(request -> !request.startsWith("GET ")).toList();
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}

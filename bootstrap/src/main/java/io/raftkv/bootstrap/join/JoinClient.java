@@ -1,0 +1,144 @@
+package io.raftkv.bootstrap.join;
+
+import io.raftkv.application.port.log.Replication;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.join.JoinTargets.Target;
+import io.raftkv.bootstrap.tls.HostContext;
+import io.raftkv.bootstrap.tls.NodeTls;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import javax.net.ssl.SSLContext;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request to a member to add this node to its cluster. It is repeated until the node has joined,
+ * since the member may start later, or have no leader yet. Each attempt asks at the next place. For
+ * one thread at a time; does not block.
+ */
+public final class JoinClient {
+  private static final Logger LOG = LogManager.getLogger(JoinClient.class);
+  private static final Duration CONNECT = Duration.ofSeconds(5);
+
+  /** The time limit of one request; the node may have much to catch up with. */
+  private static final Duration DEADLINE = Duration.ofSeconds(90);
+
+  private final BooleanSupplier waiting;
+  private final Optional<NodeTls> tls;
+  private final JoinTargets places;
+  private final String body;
+  private final String token;
+  private final Map<URI, String> lastFailures = new ConcurrentHashMap<>();
+  private CompletableFuture<?> pending = CompletableFuture.completedFuture(null);
+
+  /**
+   * Creates the request to the members of {@code raft.join_addr}.
+   *
+   * @param waiting whether the node still waits to become a member
+   * @param tls the TLS of the connection; without it, an https URL is verified by the JDK's own
+   *     authorities
+   */
+  JoinClient(
+      BooleanSupplier waiting,
+      Configuration configuration,
+      Optional<NodeTls> tls,
+      JoinTargets places) {
+    this.waiting = waiting;
+    this.tls = tls;
+    this.places = places;
+    this.body =
+        "{\"node_id\":\""
+            + configuration.value(Settings.NODE_ID) // has no character to escape
+            + "\",\"addr\":\""
+            + configuration.value(Settings.RAFT_ADDR)
+            + "\"}";
+    this.token = configuration.value(Settings.CLUSTER_TOKEN);
+  }
+
+  /** Creates the request of a node. */
+  public static JoinClient of(
+      Replication replication, Configuration configuration, Optional<NodeTls> tls) {
+    return new JoinClient(
+        () -> replication.participation().joining(),
+        configuration,
+        tls,
+        JoinTargets.of(configuration.value(Settings.JOIN_ADDR)));
+  }
+
+  /**
+   * Sends the request, unless the node has joined or an earlier request is under way. Returns a
+   * future that completes when the request has ended.
+   */
+  public CompletableFuture<?> ask() {
+    if (pending.isDone() && waiting.getAsBoolean()) {
+      pending = CompletableFuture.supplyAsync(places::next).thenCompose(this::askAt);
+    }
+    return pending;
+  }
+
+  private CompletableFuture<Void> askAt(Target place) {
+    URI uri = place.uri().resolve("/cluster/join");
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(uri)
+            .timeout(DEADLINE)
+            .header("Content-Type", "application/json")
+            .POST(HttpRequest.BodyPublishers.ofString(body));
+    if (!token.isEmpty()) {
+      request.header("X-Cluster-Token", token);
+    }
+    HttpClient client = client(place); // a new one, since the files of TLS may have changed
+    CompletableFuture<Void> asked =
+        client
+            .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+            .handle((response, fault) -> handle(uri, response, fault));
+    client.shutdown(); // once the request has ended
+    return asked;
+  }
+
+  private @Nullable Void handle(
+      URI uri, @Nullable HttpResponse<String> response, @Nullable Throwable fault) {
+    if (response == null) {
+      failed(uri, "no answer: " + fault);
+    } else if (response.statusCode() == 200) {
+      LOG.info("joined the cluster through {}", uri);
+    } else {
+      failed(uri, response.body().strip());
+    }
+    return null;
+  }
+
+  private HttpClient client(Target place) {
+    HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(CONNECT);
+    SSLContext context = tls.map(NodeTls::context).orElse(null);
+    if (place.host() != null && "https".equals(place.uri().getScheme())) {
+      context = new HostContext(context == null ? ownContext() : context, place.host());
+    }
+    return (context == null ? builder : builder.sslContext(context)).build();
+  }
+
+  private static SSLContext ownContext() {
+    try {
+      return SSLContext.getDefault();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform must have a context for TLS", e);
+    }
+  }
+
+  /** Logs a failure, once for a series of equal ones at the same place. */
+  private void failed(URI uri, String what) {
+    if (!what.equals(lastFailures.put(uri, what))) {
+      LOG.warn("could not join through {}: {}; trying again", uri, what);
+    }
+  }
+}

@@ -1,0 +1,156 @@
+package io.raftkv.bootstrap.startup;
+
+import io.raftkv.bootstrap.audit.AuditTrail;
+import io.raftkv.bootstrap.problem.IoReason;
+import io.raftkv.bootstrap.tls.TlsException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.logging.log4j.LogManager;
+import org.apache.logging.log4j.Logger;
+
+/** Messages that say why a server cannot start: what failed and what to do, in one line. */
+public final class StartupErrors {
+  private static final Logger LOG = LogManager.getLogger(StartupErrors.class);
+  private static final long MIB = 1L << 20;
+  private static final Pattern DAMAGE = Pattern.compile(" is (damaged|corrupt)");
+
+  private StartupErrors() {}
+
+  /** Returns the message for an address that cannot be used, with advice that always works. */
+  public static String listening(IOException fault, String otherwise) {
+    String message = IoReason.of(fault);
+    String lower = message.toLowerCase(Locale.ROOT);
+    String advice = otherwise;
+    if (lower.contains("address already in use")) {
+      advice = "another process listens there: stop it, or " + advice;
+    } else if (lower.contains("permission denied")) {
+      advice = "a port below 1024 needs a special permission: grant it, or " + advice;
+    } else if (lower.contains("cannot assign requested address")) {
+      advice = "no interface of this machine has that address: " + advice;
+    }
+    return message + "; " + advice;
+  }
+
+  /** Returns the message for a data folder that cannot be used. */
+  static String storing(IOException fault, Path dataFolder) {
+    String reason = IoReason.of(fault);
+    // Another folder would be no cure for damage: the server would start without its data.
+    String advice =
+        DAMAGE.matcher(reason).find()
+            ? "put the file back from a copy, or restore a backup (raftkv restore); a node of a cluster can also be removed and join again with empty folders"
+            : IoReason.advice(fault, "choose another --storage.data-dir");
+    return "the data folder " + absolute(dataFolder) + " cannot be used: " + reason + "; " + advice;
+  }
+
+  /** Returns the message for the folder that has failed, of the two that a node may have. */
+  public static String storing(IOException fault, Path dataFolder, Path logFolder) {
+    Path log = absolute(logFolder);
+    Path file =
+        fault instanceof FileSystemException named && named.getFile() != null
+            ? absolute(Path.of(named.getFile()))
+            : absolute(dataFolder);
+    if (absolute(dataFolder).startsWith(file)
+        || log.startsWith(absolute(dataFolder))
+        || !(file.startsWith(log) || log.startsWith(file))) {
+      return storing(fault, dataFolder);
+    }
+    return "the folder of the Raft log "
+        + log
+        + " cannot be used: "
+        + IoReason.of(fault)
+        + "; "
+        + IoReason.advice(fault, "choose another --raft.raft-dir");
+  }
+
+  /** Returns the message for a file of the audit log that cannot be written. */
+  public static String auditing(IOException fault, AuditTrail trail) {
+    return "the audit log "
+        + trail.file().map(file -> absolute(file).toString()).orElse("")
+        + " cannot be written: "
+        + IoReason.alone(fault)
+        + "; "
+        + IoReason.advice(
+            fault, "choose another --observability.audit-file, in a folder that exists");
+  }
+
+  /**
+   * Returns the message for a server without peers that finds the data of a cluster's node. It must
+   * not use them, since the other nodes rely on them.
+   */
+  public static String ofMember(Path dataFolder) {
+    return "the data folder "
+        + absolute(dataFolder)
+        + " belongs to a node of a cluster: start it with raft.enabled=true, or turn it into a new"
+        + " cluster by raftkv recover --force-new-cluster";
+  }
+
+  /** Returns the message for an exception or Error at the start. */
+  public static String of(Throwable fault, Path dataFolder) {
+    return switch (fault) {
+      case TlsException tls -> String.valueOf(tls.getMessage());
+      case OutOfMemoryError memory -> outOfMemory(memory, dataFolder);
+      case UncheckedIOException files ->
+          storing(Objects.requireNonNull(files.getCause()), dataFolder);
+      case CompletionException later when later.getCause() != null ->
+          later.getCause() instanceof IOException files
+              ? storing(files, dataFolder)
+              : of(later.getCause(), dataFolder);
+      case LinkageError linkage ->
+          "a library is missing or of another version ("
+              + linkage
+              + "); rebuild, or unpack the distribution anew";
+      default -> {
+        LOG.fatal("the start failed", fault);
+        yield "an internal error, which the log shows: "
+            + fault
+            + "; check the data by raftkv verify, and report the error with that log";
+      }
+    };
+  }
+
+  private static String outOfMemory(OutOfMemoryError fault, Path dataFolder) {
+    String kind = String.valueOf(fault.getMessage());
+    if (kind.contains("native thread")) {
+      return "the system allows no more threads; raise the limit (ulimit -u, or the container's)";
+    }
+    long heap = Runtime.getRuntime().maxMemory();
+    long needed = HeapEstimate.bytes(dataFolder, dataFolder.resolve("raft"), 0, 0, heap);
+    return heapTooSmall(kind, dataFolder, needed);
+  }
+
+  /** Returns the message for data that need a larger heap. */
+  static String heapTooSmall(String kind, Path dataFolder, long neededBytes) {
+    return "out of memory ("
+        + kind
+        + "): the heap may grow to "
+        + Runtime.getRuntime().maxMemory() / MIB
+        + " MiB, and the log and snapshots in "
+        + absolute(dataFolder)
+        + " take "
+        + size(dataFolder)
+        + " on disk; set a larger heap by -Xmx, of about %1$d MiB: KVSTORE_OPTS=-Xmx%1$dm, or java -Xmx%1$dm -jar raftkv.jar"
+            .formatted(neededBytes / MIB);
+  }
+
+  private static String size(Path folder) {
+    try (Stream<Path> files = Files.walk(folder)) {
+      return files.mapToLong(file -> file.toFile().length()).sum() / MIB + " MiB";
+    } catch (IOException | UncheckedIOException e) {
+      return "some space"; // the advice is useful without the size
+    }
+  }
+
+  /** Returns the absolute path for messages. Links may change where .. leads, so it stays. */
+  public static Path absolute(Path path) {
+    Path absolute = path.toAbsolutePath();
+    return absolute.toString().contains("..") ? absolute : absolute.normalize();
+  }
+}

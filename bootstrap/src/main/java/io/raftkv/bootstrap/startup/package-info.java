@@ -1,0 +1,3 @@
+/** The reasons why a node cannot start, and the guard of the heap during a start. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.bootstrap.startup;

@@ -1,0 +1,207 @@
+package io.raftkv.bootstrap.wiring;
+
+import dagger.Module;
+import dagger.Provides;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.application.access.ApiKeyUsage;
+import io.raftkv.application.access.NoAuth;
+import io.raftkv.application.access.OptionalAuth;
+import io.raftkv.application.access.SingleKeyAuth;
+import io.raftkv.application.access.StoreProvider;
+import io.raftkv.application.access.UserAuth;
+import io.raftkv.application.account.AccountService;
+import io.raftkv.application.account.AdminBootstrap;
+import io.raftkv.application.account.AuthStore;
+import io.raftkv.application.account.RoleService;
+import io.raftkv.application.account.SessionService;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.auth.AccessControl;
+import io.raftkv.application.api.auth.Accounts;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.api.auth.Roles;
+import io.raftkv.application.api.auth.Sessions;
+import io.raftkv.application.log.GroupCommit;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.auth.AuditLog;
+import io.raftkv.application.port.auth.AuthObserver;
+import io.raftkv.application.port.auth.Tokens;
+import io.raftkv.application.shard.host.ReplicaHost;
+import io.raftkv.application.shard.routing.AuthStatePropagator;
+import io.raftkv.application.watch.PermittedWatches;
+import io.raftkv.bootstrap.access.AttemptBuckets;
+import io.raftkv.bootstrap.access.AuthStateTokens;
+import io.raftkv.bootstrap.access.JwtTokens;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TransitionSettings;
+import io.raftkv.bootstrap.metrics.AuthMeters;
+import io.raftkv.bootstrap.metrics.MeteredStore;
+import io.raftkv.bootstrap.node.LazyPasswordHasher;
+import io.raftkv.domain.state.StateMachine;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The wiring of access control. Callers need credentials if the configuration says so, or the
+ * replicated directory.
+ */
+@Module
+final class AccessModule {
+  private AccessModule() {}
+
+  @Provides
+  @Singleton
+  static AuthObserver observer(MeterRegistry registry) {
+    return new AuthMeters(registry);
+  }
+
+  @Provides
+  @Singleton
+  static ApiKeyUsage keyUse(StateMachine stateMachine, GroupCommit groupCommit) {
+    return new ApiKeyUsage(stateMachine::directory, groupCommit);
+  }
+
+  /** Provides the tokens of the configured secrets, or else of the secret in the directory. */
+  @Provides
+  @Singleton
+  static Tokens tokens(
+      Configuration configuration, StateMachine stateMachine, InstantSource clock) {
+    List<String> secrets = configuration.value(Settings.JWT_SECRET);
+    Duration life = configuration.value(Settings.TOKEN_EXPIRY);
+    return secrets.isEmpty()
+        ? new AuthStateTokens(stateMachine::directory, life, clock)
+        : new JwtTokens(secrets, life, clock);
+  }
+
+  @Provides
+  @Singleton
+  static AccessControl access(
+      Optional<Credentials.ApiKey> soleKey,
+      Configuration configuration,
+      Tokens tokens,
+      StateMachine stateMachine,
+      StoreProvider groups,
+      ReplicaHost shards,
+      MeteredStore metered,
+      ApiKeyUsage keyUse,
+      ReadGate readGate,
+      PermittedWatches watches,
+      AuditLog audit,
+      AuthObserver observer,
+      InstantSource clock) {
+    StoreProvider stores = caller -> metered.around(groups.forCaller(caller));
+    if (soleKey.isPresent()) {
+      return new SingleKeyAuth(soleKey.get(), new NoAuth(stores, watches, audit));
+    }
+    Function<Boolean, AccessControl> demanding =
+        always ->
+            new UserAuth(
+                always,
+                stateMachine::directory,
+                tokens,
+                keyUse,
+                stores.in(() -> stateMachine.territory().map()),
+                shards.tenants(),
+                readGate,
+                watches,
+                audit,
+                observer,
+                clock);
+    return TransitionSettings.allowsAnonymous(configuration)
+        ? new OptionalAuth(
+            demanding.apply(true), demanding.apply(false), stateMachine::directory, observer)
+        : demanding.apply(configuration.value(Settings.AUTH_ENABLED));
+  }
+
+  @Provides
+  @Singleton
+  static AuthStore directory(
+      Configuration configuration,
+      StateMachine stateMachine,
+      GroupCommit groupCommit,
+      ReadGate readGate,
+      ReplicaHost shards,
+      AuditLog audit,
+      InstantSource clock) {
+    return new AuthStore(
+        configuration.value(Settings.AUTH_ENABLED),
+        stateMachine::directory,
+        groupCommit,
+        readGate,
+        new AuthStatePropagator(shards)::tellAll,
+        audit,
+        clock);
+  }
+
+  @Provides
+  @Singleton
+  static Sessions sessions(
+      Tokens tokens,
+      Configuration configuration,
+      AuthStore directory,
+      LazyPasswordHasher passwords,
+      AuthObserver observer,
+      InstantSource clock) {
+    return new SessionService(
+        directory,
+        passwords,
+        tokens,
+        new AttemptBuckets(System::nanoTime),
+        observer,
+        configuration.value(Settings.TOKEN_EXPIRY),
+        clock);
+  }
+
+  @Provides
+  @Singleton
+  static Accounts accounts(
+      AuthStore directory,
+      LazyPasswordHasher passwords,
+      ApiKeyUsage keyUse,
+      ReplicaHost shards,
+      InstantSource clock) {
+    return new AccountService(directory, passwords, keyUse, shards.tenants(), clock);
+  }
+
+  @Provides
+  @Singleton
+  static Roles roles(AuthStore directory, InstantSource clock) {
+    return new RoleService(directory, clock);
+  }
+
+  /** Provides the creator of the first admin; empty if authentication is disabled. */
+  @Provides
+  @Singleton
+  static Optional<AdminBootstrap> firstAdmin(
+      Configuration configuration,
+      StateMachine stateMachine,
+      ReadGate readGate,
+      GroupCommit groupCommit,
+      LazyPasswordHasher passwords,
+      Cluster cluster,
+      InstantSource clock) {
+    return configuration.value(Settings.AUTH_ENABLED)
+        ? Optional.of(
+            new AdminBootstrap(
+                stateMachine::directory,
+                readGate,
+                groupCommit,
+                passwords,
+                new AdminBootstrap.Secrets(
+                    given(configuration.value(Settings.ADMIN_PASSWORD)),
+                    given(configuration.value(Settings.ADMIN_KEY)),
+                    configuration.value(Settings.RESET_ADMIN)),
+                () -> cluster.leadership().isLeader(),
+                clock))
+        : Optional.empty();
+  }
+
+  private static @Nullable String given(String text) {
+    return text.isEmpty() ? null : text;
+  }
+}

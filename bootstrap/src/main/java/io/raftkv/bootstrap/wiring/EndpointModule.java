@@ -1,0 +1,250 @@
+package io.raftkv.bootstrap.wiring;
+
+import dagger.Binds;
+import dagger.Module;
+import dagger.Provides;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.raftkv.adapters.grpc.etcd.options.EtcdOptions;
+import io.raftkv.adapters.grpc.server.GrpcOptions;
+import io.raftkv.adapters.http.options.EdgeOptions;
+import io.raftkv.adapters.http.options.HttpOptions;
+import io.raftkv.application.admission.AdmissionControl;
+import io.raftkv.application.admission.ServerTls;
+import io.raftkv.application.admission.SlowRequests;
+import io.raftkv.application.admission.UseCases;
+import io.raftkv.application.api.Deadlines;
+import io.raftkv.application.api.admin.Backups;
+import io.raftkv.application.api.admin.Cluster;
+import io.raftkv.application.api.admin.Shards;
+import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.api.auth.AccessControl;
+import io.raftkv.application.api.auth.Accounts;
+import io.raftkv.application.api.auth.Roles;
+import io.raftkv.application.api.auth.Sessions;
+import io.raftkv.application.backup.BackupSchedule;
+import io.raftkv.application.budget.ByteBudget;
+import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.port.auth.RateLimiter;
+import io.raftkv.application.store.ReplicatedStore;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.ConnectionBudget;
+import io.raftkv.bootstrap.config.HeapBudget;
+import io.raftkv.bootstrap.config.HostPort;
+import io.raftkv.bootstrap.config.NodeVersion;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.config.TransitionSettings;
+import io.raftkv.bootstrap.limits.ConnectionMonitor;
+import io.raftkv.bootstrap.metrics.MeteredStore;
+import io.raftkv.bootstrap.metrics.MetricsRegistry;
+import io.raftkv.bootstrap.metrics.ResponseMeters;
+import io.raftkv.bootstrap.node.AdvertisedHosts;
+import io.raftkv.bootstrap.node.NodeState;
+import io.raftkv.bootstrap.tls.NodeTls;
+import jakarta.inject.Singleton;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The wiring of HTTP, gRPC, TLS and metrics. */
+@Module
+interface EndpointModule {
+  /** The time after which a request is logged as slow. Only transfers of all data take longer. */
+  Duration SLOW = Duration.ofSeconds(1);
+
+  /** Binds the registry's general type: only HTTP needs to know that it is Prometheus's. */
+  @Binds
+  MeterRegistry registry(PrometheusMeterRegistry prometheus);
+
+  @Provides
+  @Singleton
+  static PrometheusMeterRegistry prometheus() {
+    return MetricsRegistry.registry();
+  }
+
+  @Provides
+  @Singleton
+  static MeteredStore store(ReplicatedStore store, MeterRegistry registry) {
+    return new MeteredStore(store, registry);
+  }
+
+  @Provides
+  @Singleton
+  static UseCases useCases(
+      AccessControl access,
+      RateLimiter limiter,
+      Sessions sessions,
+      Accounts accounts,
+      Roles roles,
+      Snapshots snapshots,
+      Optional<BackupSchedule> schedule,
+      NodeState node,
+      Cluster cluster,
+      Shards shards,
+      ResponseBudget answers,
+      Configuration configuration,
+      InstantSource clock) {
+    return new UseCases(
+        new AdmissionControl(access, limiter),
+        sessions,
+        accounts,
+        roles,
+        snapshots,
+        schedule.isPresent() ? schedule.get() : Backups.NONE,
+        node,
+        cluster,
+        shards,
+        new Deadlines(clock),
+        new SlowRequests(SLOW, System::nanoTime),
+        answers,
+        new ByteBudget(requestBytes(configuration)));
+  }
+
+  @Provides
+  @Singleton
+  static ResponseBudget answers(HeapBudget heap, MeterRegistry registry) {
+    ResponseBudget budget =
+        new ResponseBudget(heap.answerBytes(), heap.largestAnswerBytes(HeapBudget.spareBytes()));
+    ResponseMeters.bind(registry, budget);
+    return budget;
+  }
+
+  @Provides
+  @Singleton
+  static ConnectionBudget connectionShares(Configuration configuration) {
+    return ConnectionBudget.here(configuration);
+  }
+
+  @Provides
+  @Singleton
+  static ConnectionMonitor connectionWatch(MeterRegistry registry, Configuration configuration) {
+    return new ConnectionMonitor(
+        registry, TransitionSettings.allowsPlain(configuration), System::nanoTime);
+  }
+
+  @Provides
+  static HttpOptions httpOptions(
+      Configuration configuration,
+      ConnectionBudget connections,
+      EdgeOptions edge,
+      Optional<NodeTls> tls) {
+    HostPort address = configuration.value(Settings.HTTP_ADDR);
+    int maxRequestBytes = Math.toIntExact(configuration.value(Settings.MAX_REQUEST_SIZE));
+    return new HttpOptions(
+        address.host(),
+        address.port(),
+        maxRequestBytes,
+        Math.toIntExact(configuration.value(Settings.MAX_KEY_SIZE)),
+        connections.http(),
+        configuration.value(Settings.READ_TIMEOUT),
+        configuration.value(Settings.WRITE_TIMEOUT),
+        NodeVersion.current(),
+        configuration.value(Settings.METRICS_ENABLED),
+        configuration.value(Settings.METRICS_AUTH),
+        clusterToken(configuration),
+        edge,
+        serverTls(configuration, tls),
+        configuration.value(Settings.ETCD_ADDR).isPresent() ? EtcdOptions.REQUEST_BYTES_MAX : 0);
+  }
+
+  /** Provides the options of gRPC; empty if gRPC is disabled. */
+  @Provides
+  static Optional<GrpcOptions> grpcOptions(
+      Configuration configuration, ConnectionBudget connections, Optional<NodeTls> tls) {
+    if (!configuration.value(Settings.ENABLE_GRPC)) {
+      return Optional.empty();
+    }
+    HostPort address = configuration.value(Settings.GRPC_ADDR);
+    return Optional.of(
+        new GrpcOptions(
+            address.host(),
+            address.port(),
+            Math.toIntExact(configuration.value(Settings.MAX_REQUEST_SIZE)),
+            Math.toIntExact(configuration.value(Settings.MAX_KEY_SIZE)),
+            connections.grpc(),
+            serverTls(configuration, tls)));
+  }
+
+  /** Provides the options of the API for clients of etcd; empty if it is disabled. */
+  @Provides
+  static Optional<EtcdOptions> etcdOptions(
+      Configuration configuration, ConnectionBudget connections, Optional<NodeTls> tls) {
+    return configuration
+        .value(Settings.ETCD_ADDR)
+        .map(
+            address ->
+                new EtcdOptions(
+                    address.host(),
+                    address.port(),
+                    connections.grpc(),
+                    serverTls(configuration, tls),
+                    configuration.value(Settings.METRICS_ENABLED)
+                        && !configuration.value(Settings.METRICS_AUTH)));
+  }
+
+  private static @Nullable ServerTls serverTls(Configuration configuration, Optional<NodeTls> tls) {
+    return tls.map(
+            own ->
+                new ServerTls(
+                    own::context,
+                    configuration.value(Settings.TLS_CLIENTS),
+                    TransitionSettings.allowsPlain(configuration)))
+        .orElse(null);
+  }
+
+  /** Provides the node's TLS; empty if TLS is disabled. */
+  @Provides
+  @Singleton
+  static Optional<NodeTls> tls(Configuration configuration, InstantSource clock) {
+    return configuration.value(Settings.TLS_ENABLED)
+        ? Optional.of(NodeTls.of(configuration, clock))
+        : Optional.empty();
+  }
+
+  private static @Nullable String clusterToken(Configuration configuration) {
+    String token = configuration.value(Settings.CLUSTER_TOKEN);
+    return token.isEmpty() ? null : token;
+  }
+
+  /**
+   * Returns the memory for requests: an eighth of the heap, but at least eight times the largest
+   * request.
+   */
+  static long requestBytes(Configuration configuration) {
+    return Math.max(
+        Runtime.getRuntime().maxMemory() / 8, 8 * configuration.value(Settings.MAX_REQUEST_SIZE));
+  }
+
+  @Provides
+  static AdvertisedHosts advertised(Configuration configuration) {
+    HostPort http = configuration.value(Settings.HTTP_ADDR);
+    HostPort grpc = configuration.value(Settings.GRPC_ADDR);
+    String host = http.isEveryInterface() ? ownName(configuration) : http.host();
+    return new AdvertisedHosts(
+        host,
+        grpc.isEveryInterface() ? host : grpc.host(),
+        configuration
+            .value(Settings.ETCD_ADDR)
+            .filter(address -> !address.isEveryInterface())
+            .map(HostPort::host)
+            .orElse(host));
+  }
+
+  private static String ownName(Configuration configuration) {
+    // Others may not know the machine's own name, but peers know its Raft address.
+    return configuration.value(Settings.RAFT_ENABLED)
+        ? configuration.value(Settings.RAFT_ADDR).host()
+        : hostName();
+  }
+
+  private static String hostName() {
+    try {
+      return InetAddress.getLocalHost().getHostName();
+    } catch (UnknownHostException e) {
+      return "localhost"; // only this machine can reach a host whose name does not resolve
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package io.raftkv.bootstrap.wiring;
+
+import dagger.Module;
+import dagger.Provides;
+import io.raftkv.application.group.Group;
+import io.raftkv.application.log.GroupCommit;
+import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.PointReadCache;
+import io.raftkv.application.port.log.ReadBarrier;
+import io.raftkv.application.port.log.Replication;
+import io.raftkv.application.store.ReplicatedStore;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.HeapBudget;
+import io.raftkv.bootstrap.node.GroupFactory;
+import io.raftkv.domain.state.StateMachine;
+import jakarta.inject.Singleton;
+
+/** The group that holds all keys and the users, and its parts for those who need only one. */
+@Module
+interface GroupModule {
+  @Provides
+  @Singleton
+  static HeapBudget heap(Configuration configuration) {
+    return HeapBudget.ofThisProcess(configuration);
+  }
+
+  @Provides
+  @Singleton
+  static Group group(GroupFactory groups, PointReadCache cache) {
+    return groups.create(cache);
+  }
+
+  @Provides
+  static Replication replication(Group group) {
+    return group.replication();
+  }
+
+  @Provides
+  static ReadBarrier barrier(Group group) {
+    return group.replication().barrier();
+  }
+
+  @Provides
+  static StateMachine stateMachine(Group group) {
+    return group.stateMachine();
+  }
+
+  @Provides
+  static GroupCommit commit(Group group) {
+    return group.commit();
+  }
+
+  @Provides
+  static ReadGate readGate(Group group) {
+    return group.readGate();
+  }
+
+  @Provides
+  static ReplicatedStore store(Group group) {
+    return group.store();
+  }
+}

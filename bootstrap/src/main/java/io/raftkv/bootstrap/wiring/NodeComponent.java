@@ -1,0 +1,75 @@
+package io.raftkv.bootstrap.wiring;
+
+import dagger.BindsInstance;
+import dagger.Component;
+import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.node.Node;
+import jakarta.inject.Singleton;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/** The object graph of a node. */
+@Singleton
+@Component(
+    modules = {
+      StorageModule.class,
+      GroupModule.class,
+      ShardModule.class,
+      HealthModule.class,
+      BackupModule.class,
+      AccessModule.class,
+      EndpointModule.class,
+      EdgeModule.class
+    })
+public interface NodeComponent {
+  /**
+   * Creates the node that the configuration describes.
+   *
+   * @throws io.raftkv.bootstrap.tls.TlsException if a file of TLS is invalid
+   */
+  static Node createNode(Configuration configuration) {
+    return DaggerNodeComponent.factory()
+        .create(configuration, InstantSource.system(), Optional.empty(), Node.Jvm.OWN)
+        .node();
+  }
+
+  /**
+   * Works as {@link #createNode}, for a node in the JVM of another program. The node neither
+   * collects that JVM's garbage nor switches off its heap dumps.
+   */
+  static Node createNodeInSharedJvm(Configuration configuration) {
+    return DaggerNodeComponent.factory()
+        .create(configuration, InstantSource.system(), Optional.empty(), Node.Jvm.SHARED)
+        .node();
+  }
+
+  /**
+   * Creates a node that serves restored data, and only to callers with this key. Its clock stands
+   * still, so no key expires.
+   */
+  static Node createDrillNode(Configuration configuration, Credentials.ApiKey key) {
+    return DaggerNodeComponent.factory()
+        .create(configuration, () -> Instant.EPOCH, Optional.of(key), Node.Jvm.OWN)
+        .node();
+  }
+
+  /** Returns the node, which opens nothing before it is started. */
+  Node node();
+
+  /** The factory of the graph. */
+  @Component.Factory
+  interface Factory {
+    /**
+     * Creates the graph of one node.
+     *
+     * @param soleKey the only key that may use the node; empty for normal access control
+     */
+    NodeComponent create(
+        @BindsInstance Configuration configuration,
+        @BindsInstance InstantSource clock,
+        @BindsInstance Optional<Credentials.ApiKey> soleKey,
+        @BindsInstance Node.Jvm jvm);
+  }
+}

@@ -1,0 +1,55 @@
+package io.raftkv.bootstrap.wiring;
+
+import dagger.Module;
+import dagger.Provides;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.raftkv.adapters.storage.cache.CaffeinePointReadCache;
+import io.raftkv.adapters.storage.cache.NoPointReadCache;
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.application.port.PointReadCache;
+import io.raftkv.bootstrap.config.Configuration;
+import io.raftkv.bootstrap.config.Settings;
+import io.raftkv.bootstrap.health.DiskLatency;
+import io.raftkv.bootstrap.health.DiskMonitor;
+import io.raftkv.bootstrap.metrics.WalMeters;
+import io.raftkv.bootstrap.node.NodeEncryption;
+import jakarta.inject.Singleton;
+
+/** The wiring of storage: its keys, the watch over the disk, and the cache in memory. */
+@Module
+final class StorageModule {
+  private StorageModule() {}
+
+  @Provides
+  static DataKeys keys(NodeEncryption encryption) {
+    return encryption.keys();
+  }
+
+  @Provides
+  @Singleton
+  static DiskLatency disk() {
+    return new DiskLatency();
+  }
+
+  @Provides
+  @Singleton
+  static DiskMonitor diskWatch(Configuration configuration, DiskLatency disk) {
+    return new DiskMonitor(disk, configuration.logFolder(), configuration.slowSync());
+  }
+
+  /** Provides the metrics of log and snapshots. In a cluster the log is that of Ratis. */
+  @Provides
+  @Singleton
+  static WalMeters meters(MeterRegistry registry, DiskLatency disk) {
+    return new WalMeters(registry, disk);
+  }
+
+  @Provides
+  @Singleton
+  static PointReadCache cache(Configuration configuration) {
+    return configuration.value(Settings.CACHE_ENABLED)
+        ? new CaffeinePointReadCache(
+            configuration.value(Settings.CACHE_MAX_SIZE), configuration.value(Settings.CACHE_TTL))
+        : new NoPointReadCache();
+  }
+}

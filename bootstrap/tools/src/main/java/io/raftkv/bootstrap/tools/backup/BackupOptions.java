@@ -1,0 +1,265 @@
+package io.raftkv.bootstrap.tools.backup;
+
+import io.raftkv.adapters.backup.AgeIdentities;
+import io.raftkv.adapters.backup.BackupLocation;
+import io.raftkv.adapters.backup.S3Access;
+import io.raftkv.adapters.backup.S3Key;
+import io.raftkv.adapters.storage.cipher.DamagedFileException;
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.cipher.FileHeader;
+import io.raftkv.application.backup.BackupName;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.application.port.MissingKeyException;
+import io.raftkv.application.port.backup.BackupFormat.Encryption;
+import io.raftkv.application.port.backup.BackupStore;
+import io.raftkv.bootstrap.tools.context.KeyOptions;
+import io.raftkv.bootstrap.tools.context.ToolException;
+import java.io.BufferedInputStream;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options by which several tools find and open backups. */
+final class BackupOptions {
+  static final String FROM =
+      "a backup or snapshot file; a folder or s3://bucket/prefix with backups, for the newest one;"
+          + " s3://bucket/prefix/NAME for a certain one; or - for standard input";
+  private static final String STANDARD_INPUT = "-";
+  private static final long UNKNOWN = -1;
+
+  @Option(
+      names = "--identity",
+      paramLabel = "FILE",
+      description = "the file with the age secret key that decrypts the backup")
+  private @Nullable Path identity;
+
+  @Option(
+      names = "--s3-endpoint",
+      paramLabel = "URL",
+      defaultValue = "${env:RAFTKV_BACKUP__S3_ENDPOINT:-}",
+      description =
+          "the URL of S3-compatible storage that is not Amazon's. Default: the value of"
+              + " RAFTKV_BACKUP__S3_ENDPOINT")
+  private String endpoint = "";
+
+  @Option(
+      names = "--s3-region",
+      paramLabel = "REGION",
+      defaultValue = "${env:RAFTKV_BACKUP__S3_REGION:-}",
+      description =
+          "the bucket's region. Default: that of RAFTKV_BACKUP__S3_REGION, AWS_REGION or ~/.aws")
+  private String region = "";
+
+  @Option(
+      names = "--store",
+      paramLabel = "ID",
+      description = "the store whose backups to use, such as 0a1b2c3d, if there are several stores")
+  private String store = "";
+
+  @Mixin private KeyOptions key = new KeyOptions();
+
+  /** Returns the option for the master key. */
+  KeyOptions key() {
+    return key;
+  }
+
+  /**
+   * An open backup.
+   *
+   * @param name the name for messages
+   * @param contents the snapshot in the backup, decrypted if necessary
+   * @param bytes the size of the stored backup; -1 if it is unknown
+   * @param plainFile the backup's file, if it is on this machine and not encrypted
+   */
+  record Backup(String name, InputStream contents, long bytes, Optional<Path> plainFile)
+      implements AutoCloseable {
+    /**
+     * Returns when the backup was taken. If the store had not changed for a while, the snapshot in
+     * it may be older.
+     *
+     * @param createdAtMillis the snapshot's own time, used if the name holds none
+     */
+    Instant takenAt(long createdAtMillis) {
+      return BackupName.parse(name.substring(name.lastIndexOf('/') + 1))
+          .map(BackupName::takenAt)
+          .orElse(Instant.ofEpochMilli(createdAtMillis));
+    }
+
+    @Override
+    public void close() throws IOException {
+      contents.close();
+    }
+  }
+
+  /** Returns the place at an address. */
+  BackupStore place(String address) {
+    try {
+      return BackupLocation.parse(address).open(S3Access.of(endpoint, region, s3Key()));
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(ToolException.USAGE, address + " must be " + e.getMessage());
+    }
+  }
+
+  /** Returns the server's key for S3. It has no options, because other users can read those. */
+  private static Optional<S3Key> s3Key() {
+    Map<String, String> variables = System.getenv();
+    try {
+      return S3Key.of(
+          variables.getOrDefault("RAFTKV_BACKUP__S3_ACCESS_KEY_ID", ""),
+          variables.getOrDefault("RAFTKV_BACKUP__S3_SECRET_ACCESS_KEY", ""),
+          variables.getOrDefault("RAFTKV_BACKUP__S3_SESSION_TOKEN", ""));
+    } catch (IllegalArgumentException e) {
+      throw new ToolException(
+          ToolException.USAGE, "the variables RAFTKV_BACKUP__S3_*: " + e.getMessage());
+    }
+  }
+
+  /** Opens the backup that {@link #FROM} describes. */
+  Backup open(String from, InputStream standardInput) throws IOException {
+    if (from.equals(STANDARD_INPUT)) {
+      return readable("standard input", standardInput, UNKNOWN, Optional.empty());
+    }
+    if (from.startsWith(BackupLocation.S3)) {
+      int slash = from.lastIndexOf('/');
+      String name = from.substring(slash + 1);
+      return Encryption.ofName(name).isPresent() || name.endsWith(".age")
+          ? of(place(from.substring(0, slash)), name)
+          : newest(place(from));
+    }
+    Path path = Path.of(from);
+    if (Files.isDirectory(path)) {
+      return newest(place(from));
+    }
+    if (Files.exists(path) && !Files.isRegularFile(path)) {
+      // Reading a pipe could block, and a device might never end.
+      throw new ToolException(
+          ToolException.FAILED,
+          from + " is neither a file nor a folder; to read a pipe, use --from -");
+    }
+    return readable(from, Files.newInputStream(path), Files.size(path), Optional.of(path));
+  }
+
+  /** Returns whether the backup belongs to the chosen store. */
+  boolean isMeant(BackupName archive) {
+    return store.isEmpty() || store.equals(archive.store());
+  }
+
+  private Backup newest(BackupStore place) throws IOException {
+    List<BackupName> names =
+        place.list().stream()
+            .map(stored -> BackupName.parse(stored.name()))
+            .flatMap(Optional::stream)
+            .filter(this::isMeant)
+            .toList();
+    List<String> stores = describeStores(names);
+    if (stores.size() > 1) {
+      throw new ToolException(
+          ToolException.FAILED,
+          place.describe()
+              + " has backups of several stores: "
+              + String.join("; ", stores)
+              + ". Choose one by --store");
+    }
+    BackupName newest =
+        names.stream().max(BackupName.BY_AGE).orElseThrow(() -> none(place.describe()));
+    Instant end = Instant.now().plus(BackupName.CLOCKS_APART);
+    names.stream()
+        .filter(name -> name.takenAt().isBefore(end) && name.contradicts(newest))
+        .max(Comparator.comparing(BackupName::takenAt))
+        .ifPresent(
+            latest -> {
+              throw new ToolException(
+                  ToolException.FAILED,
+                  place.describe()
+                      + " has backups of two histories: the latest, "
+                      + latest.text()
+                      + ", has less in it than "
+                      + newest.text()
+                      + ". Name the backup that you want: --from "
+                      + place.describe()
+                      + "/"
+                      + latest.text());
+            });
+    return of(place, newest.text());
+  }
+
+  /** Returns a description of each store's newest backup, to help choose a store. */
+  private static List<String> describeStores(List<BackupName> names) {
+    Map<String, BackupName> newest = new TreeMap<>();
+    names.forEach(
+        name -> newest.merge(name.store(), name, BinaryOperator.maxBy(BackupName.BY_AGE)));
+    return newest.values().stream()
+        .map(
+            name ->
+                name.store()
+                    + ", the newest of "
+                    + name.takenAt()
+                    + " at revision "
+                    + name.revision())
+        .toList();
+  }
+
+  /** Returns the fault for a place without backups. */
+  ToolException none(String place) {
+    return new ToolException(
+        ToolException.FAILED,
+        place
+            + " has no backup that was taken by a server"
+            + (store.isEmpty() ? "" : " of the store " + store));
+  }
+
+  private Backup of(BackupStore place, String name) throws IOException {
+    long bytes =
+        place.list().stream()
+            .filter(stored -> stored.name().equals(name))
+            .mapToLong(BackupStore.Stored::bytes)
+            .findFirst()
+            .orElseThrow(() -> new FileNotFoundException(place.describe() + " has no " + name));
+    return readable(place.describe() + "/" + name, place.read(name), bytes, Optional.empty());
+  }
+
+  private Backup readable(String name, InputStream in, long bytes, Optional<Path> file)
+      throws IOException {
+    BufferedInputStream contents = new BufferedInputStream(in, 1 << 16);
+    if (FileHeader.peek(contents) != null) {
+      DataKeys keys = file.isPresent() ? key.ofFile(file.get()) : new DataKeys(key.masters());
+      try {
+        return new Backup(name, keys.decrypt(contents, name), bytes, Optional.empty());
+      } catch (MissingKeyException e) {
+        throw new ToolException(ToolException.FAILED, String.valueOf(e.getMessage()));
+      } catch (DamagedFileException e) {
+        throw new ToolException(ToolException.FAILED, name + " is corrupt " + e.getMessage());
+      }
+    }
+    contents.mark(AgeIdentities.MARK_BYTES);
+    byte[] beginning = contents.readNBytes(AgeIdentities.MARK_BYTES);
+    contents.reset();
+    if (!AgeIdentities.isEncrypted(beginning)) {
+      return new Backup(name, contents, bytes, file);
+    }
+    Path keys = identity;
+    if (keys == null) {
+      throw new ToolException(
+          ToolException.FAILED,
+          name + " is encrypted: give the file of its secret key by --identity");
+    }
+    try {
+      return new Backup(
+          name, AgeIdentities.read(keys).decrypt(contents, name), bytes, Optional.empty());
+    } catch (MalformedBytesException e) {
+      throw new ToolException(ToolException.FAILED, String.valueOf(e.getMessage()));
+    }
+  }
+}

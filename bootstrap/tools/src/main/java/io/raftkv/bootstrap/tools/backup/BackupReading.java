@@ -1,0 +1,45 @@
+package io.raftkv.bootstrap.tools.backup;
+
+import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
+import io.raftkv.application.port.MalformedBytesException;
+import io.raftkv.bootstrap.tools.backup.BackupOptions.Backup;
+import io.raftkv.bootstrap.tools.context.TerminalProgress;
+import io.raftkv.bootstrap.tools.context.ToolException;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+
+/** The complete reading of a backup, with a progress bar. */
+final class BackupReading {
+  private BackupReading() {}
+
+  /**
+   * Reads the backup to its end, verifies it, and returns its contents.
+   *
+   * @param consequence what to do if the backup is damaged, for the message
+   */
+  static SnapshotContents of(
+      Backup archive, TerminalProgress progress, SnapshotContents.KeySink keys, String consequence)
+      throws IOException {
+    if (archive.bytes() >= 0) {
+      progress.expect(archive.bytes());
+    }
+    InputStream counted =
+        new FilterInputStream(archive.contents()) {
+          @Override
+          public int read(byte[] into, int offset, int length) throws IOException {
+            int count = super.read(into, offset, length);
+            progress.advance(Math.max(0, count));
+            return count;
+          }
+        };
+    try {
+      return SnapshotContents.read(counted, OutputStream.nullOutputStream(), keys);
+    } catch (MalformedBytesException e) {
+      throw new ToolException(
+          ToolException.FAILED,
+          archive.name() + " is not a complete backup: " + e.getMessage() + "; " + consequence);
+    }
+  }
+}

@@ -1,0 +1,179 @@
+package io.raftkv.bootstrap.tools.backup;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.keyring.StoredKeys;
+import io.raftkv.adapters.storage.offline.SnapshotSummary;
+import io.raftkv.adapters.storage.offline.restore.Restorer;
+import io.raftkv.adapters.storage.offline.restore.ShardRestorer;
+import io.raftkv.application.syntax.GoDuration;
+import io.raftkv.bootstrap.tools.backup.BackupOptions.Backup;
+import io.raftkv.bootstrap.tools.context.TerminalProgress;
+import io.raftkv.bootstrap.tools.context.ToolContext;
+import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.bootstrap.tools.server.LocalServer;
+import io.raftkv.bootstrap.tools.text.ReportText;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command that proves that a backup can be restored, by restoring it on trial. */
+@Command(
+    name = "drill",
+    header = "Tests a backup by restoring it and reading all of it through a server.",
+    description = {
+      "Restores a backup into a new folder and starts a server with it, which only the drill can"
+          + " use. Reads every key through that server, and compares revision, keys and state hash"
+          + " with the backup. Then removes the folder. Running servers are not affected.",
+      ""
+    },
+    footer = {
+      "",
+      "Exit codes: 0 the backup is good; 1 it is not, or could not be tested; 2 usage.",
+      "",
+      "Examples:",
+      "  raftkv drill --from /mnt/backups",
+      "  raftkv drill --from s3://backups/raftkv --identity key.txt --work-dir /var/tmp"
+    })
+public final class DrillCommand implements Callable<Integer> {
+  private final ToolContext tools;
+  private final LocalServer.Source servers;
+  private Duration served = Duration.ZERO;
+
+  @Option(names = "--from", required = true, paramLabel = "PLACE", description = BackupOptions.FROM)
+  private String from = "";
+
+  @Option(
+      names = "--work-dir",
+      paramLabel = "DIR",
+      description =
+          "the folder in which the backup is restored; it needs enough free space. Default: the"
+              + " system's folder for temporary files")
+  private @Nullable Path workDir;
+
+  @Mixin private BackupOptions archives = new BackupOptions();
+
+  public DrillCommand(ToolContext tools, LocalServer.Source servers) {
+    this.tools = tools;
+    this.servers = servers;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Path parent = workDir;
+    String prefix = "raftkv-drill-";
+    Path folder =
+        parent == null
+            ? Files.createTempDirectory(prefix)
+            : Files.createTempDirectory(parent, prefix);
+    Thread onInterrupt = new Thread(() -> removeQuietly(folder), "raftkv-drill-end");
+    Runtime.getRuntime().addShutdownHook(onInterrupt); // decrypted data must not stay on disk
+    try {
+      tools.print(drill(folder));
+      return 0;
+    } finally {
+      Runtime.getRuntime().removeShutdownHook(onInterrupt);
+      remove(folder);
+    }
+  }
+
+  private List<String> drill(Path folder) throws IOException {
+    long began = System.nanoTime();
+    Path data = folder.resolve("data");
+    String name;
+    SnapshotSummary summary;
+    Instant taken;
+    try (Backup archive = archives.open(from, tools.in());
+        TerminalProgress progress = tools.progress("Restoring")) {
+      name = archive.name();
+      if (archive.bytes() >= 0) {
+        progress.expect(archive.bytes());
+      }
+      BufferedInputStream contents = new BufferedInputStream(archive.contents());
+      DataKeys keys = StoredKeys.create(folder, archives.key().masters());
+      ShardRestorer.Trial trial =
+          (restored, expected) -> {
+            StoredKeys.copy(folder, restored);
+            serve(archive.name(), restored, expected);
+          };
+      Restorer.Result result =
+          ShardRestorer.isFor(contents)
+              ? ShardRestorer.onTrial(contents, name, folder, keys, trial, progress)
+              : Restorer.onTrial(contents, name, data, keys, progress);
+      summary =
+          switch (result) {
+            case Restorer.Result.Restored restored -> {
+              trial.run(data, restored.summary());
+              yield restored.summary();
+            }
+            case Restorer.Result.FromShards tried -> tried.summary();
+            case Restorer.Result.Refused(String reason) ->
+                throw new ToolException(ToolException.FAILED, reason);
+          };
+      taken = archive.takenAt(summary.createdAtMillis());
+    }
+
+    Duration age = Duration.between(taken, Instant.now()).truncatedTo(ChronoUnit.SECONDS);
+    return List.of(
+        name + " is good",
+        "taken at " + taken + ", " + GoDuration.format(age) + " ago",
+        "restored within "
+            + GoDuration.format(since(began).minus(served))
+            + ", read through a server within "
+            + GoDuration.format(served),
+        ReportText.count(summary.keys(), "key")
+            + " at revision "
+            + summary.revision()
+            + ", state hash "
+            + summary.hash().hex()
+            + ", as the backup says");
+  }
+
+  /** Reads a restored folder through a server. Fails unless it has the expected state. */
+  private void serve(String name, Path data, SnapshotSummary summary) throws IOException {
+    long began = System.nanoTime();
+    DrilledServer.Seen seen;
+    try (DrilledServer server = DrilledServer.start(data, archives.key().text(), servers)) {
+      seen = server.read();
+    }
+    DrilledServer.Seen expected =
+        new DrilledServer.Seen(summary.revision(), summary.keys(), summary.hash().hex());
+    if (!seen.equals(expected)) {
+      throw new ToolException(
+          ToolException.FAILED,
+          "a server with " + name + " has " + seen + ", but the backup says " + expected);
+    }
+    served = served.plus(since(began));
+  }
+
+  private static Duration since(long nanos) {
+    return Duration.ofNanos(System.nanoTime() - nanos).truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  private static void removeQuietly(Path folder) {
+    try {
+      remove(folder);
+    } catch (IOException ignored) {
+      // The process ends. Only the user can read what is left in the folder.
+    }
+  }
+
+  private static void remove(Path folder) throws IOException {
+    try (Stream<Path> entries = Files.walk(folder)) {
+      for (Path entry : entries.sorted(Comparator.reverseOrder()).toList()) {
+        Files.deleteIfExists(entry);
+      }
+    }
+  }
+}

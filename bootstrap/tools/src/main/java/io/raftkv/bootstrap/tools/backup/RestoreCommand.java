@@ -1,0 +1,241 @@
+package io.raftkv.bootstrap.tools.backup;
+
+import io.raftkv.adapters.storage.cipher.DataKeys;
+import io.raftkv.adapters.storage.keyring.StoredKeys;
+import io.raftkv.adapters.storage.offline.IoErrors;
+import io.raftkv.adapters.storage.offline.SnapshotSummary;
+import io.raftkv.adapters.storage.offline.inspect.SnapshotContents;
+import io.raftkv.adapters.storage.offline.restore.NewCluster;
+import io.raftkv.adapters.storage.offline.restore.Restorer;
+import io.raftkv.adapters.storage.offline.restore.ShardRestorer;
+import io.raftkv.application.backup.StoreIdentity;
+import io.raftkv.bootstrap.tools.backup.BackupOptions.Backup;
+import io.raftkv.bootstrap.tools.context.KeyOptions;
+import io.raftkv.bootstrap.tools.context.TerminalProgress;
+import io.raftkv.bootstrap.tools.context.ToolContext;
+import io.raftkv.bootstrap.tools.context.ToolException;
+import io.raftkv.bootstrap.tools.text.ReportText;
+import io.raftkv.bootstrap.tools.text.RevivedApiKeys;
+import io.raftkv.bootstrap.tools.text.ShardText;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The command that creates a data folder from a snapshot or a backup. */
+@Command(
+    name = "restore",
+    header = "Creates a data folder from a snapshot or a backup.",
+    description = {
+      "Verifies a snapshot or backup, then creates a data folder from it. A server can start with"
+          + " the folder, alone or as the first node of a new cluster. The folder must be empty, or"
+          + " not exist. An interrupted restore leaves no data in it, or all of them: run it"
+          + " again.",
+      "",
+      "A backup with shards becomes one plain store. To keep the shards, restore it on every node with --node-id and --initial-cluster.",
+      ""
+    },
+    footer = {
+      "",
+      "Exit codes: 0 restored, or sound with --dry-run; 1 not restored, or damaged; 2 usage.",
+      "",
+      "Examples:",
+      "  raftkv restore --from backup.rkv --data-dir /var/lib/raftkv",
+      "  raftkv restore --from s3://backups/raftkv --identity key.txt --dry-run",
+      "  ssh db1 cat backup.rkv | raftkv restore --from - --data-dir /var/lib/raftkv"
+    })
+public final class RestoreCommand implements Callable<Integer> {
+  private final ToolContext tools;
+
+  @Option(names = "--from", required = true, paramLabel = "PLACE", description = BackupOptions.FROM)
+  private String from = "";
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "the data folder to create; set the server's storage.data_dir to it")
+  private @Nullable Path dataDir;
+
+  @Option(
+      names = "--dry-run",
+      description = "verify the backup, show what it holds, and write nothing")
+  private boolean dryRun;
+
+  @Option(
+      names = "--encryption.enabled",
+      paramLabel = "auto|true|false",
+      defaultValue = "${env:RAFTKV_ENCRYPTION__ENABLED:-auto}",
+      description =
+          "whether the new folder is encrypted; auto: if a master key is given. Default: the value"
+              + " of RAFTKV_ENCRYPTION__ENABLED, or auto")
+  private Encrypting encrypting = Encrypting.AUTO;
+
+  private enum Encrypting {
+    AUTO,
+    TRUE,
+    FALSE
+  }
+
+  @Mixin private ClusterOptions nodes = new ClusterOptions();
+
+  @Mixin private BackupOptions archives = new BackupOptions();
+
+  public RestoreCommand(ToolContext tools) {
+    this.tools = tools;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    Path folder = dataDir;
+    if (folder == null && !dryRun) {
+      throw new ToolException(
+          ToolException.USAGE,
+          "--data-dir is missing: the folder to create; see raftkv restore --help");
+    }
+    if (encrypting == Encrypting.TRUE && archives.key().masters() == null) {
+      throw new ToolException(
+          ToolException.USAGE, "there is no master key: give " + KeyOptions.NAME);
+    }
+    NewCluster cluster = nodes.cluster();
+    String objection = folder == null ? null : Restorer.objection(folder);
+    if (objection != null) {
+      throw new ToolException(ToolException.FAILED, objection);
+    }
+    try (Backup archive = archives.open(from, tools.in())) {
+      if (folder == null || dryRun) {
+        tell(archive);
+      } else {
+        DataKeys keys =
+            StoredKeys.create(
+                folder, encrypting == Encrypting.FALSE ? null : archives.key().masters());
+        restore(archive, folder, keys, cluster);
+        if (keys.encrypts()) {
+          tools.print(List.of("The folder is encrypted: the server needs the same encryption.key"));
+        }
+      }
+    } catch (IOException e) {
+      if (dryRun) {
+        throw e;
+      }
+      throw new ToolException(
+          ToolException.FAILED,
+          folder
+              + " was not restored: "
+              + IoErrors.describe(e)
+              + "; mend that and run restore again");
+    }
+    return 0;
+  }
+
+  private void tell(Backup archive) throws IOException {
+    SnapshotContents contents;
+    try (TerminalProgress progress = tools.progress("Verifying")) {
+      contents = BackupReading.of(archive, progress, (_, _, _, _) -> {}, "restore another one");
+    }
+    if (!contents.layout().held().isAll()) {
+      throw new ToolException(ToolException.FAILED, ShardRestorer.partial(archive.name()));
+    }
+    SnapshotSummary summary = contents.summary();
+    tools.print(
+        List.of(
+            archive.name() + " is sound: " + ReportText.count(contents.bytes(), "byte"),
+            "taken at " + archive.takenAt(summary.createdAtMillis()),
+            ReportText.count(summary.keys(), "key")
+                + " at revision "
+                + summary.revision()
+                + ", "
+                + contents.expiring()
+                + " with a time to live",
+            ReportText.count(contents.users(), "user")
+                + ", "
+                + ReportText.count(contents.apiKeys(), "API key"),
+            "state hash "
+                + summary.hash().hex()
+                + StoreIdentity.name(summary.storeId()).map(s -> ", store " + s).orElse("")));
+    tools.print(contents.layout().map().live().stream().map(ShardText::row).toList());
+    tools.print(List.of("Nothing was written"));
+  }
+
+  private void restore(Backup archive, Path folder, DataKeys keys, @Nullable NewCluster cluster)
+      throws IOException {
+    Restorer.Result result;
+    try (TerminalProgress progress = tools.progress("Restoring")) {
+      BufferedInputStream contents = new BufferedInputStream(archive.contents());
+      boolean hasShards = ShardRestorer.isFor(contents);
+      if (!hasShards && archive.plainFile().isPresent()) {
+        result = Restorer.of(archive.plainFile().get(), folder, keys, progress);
+      } else {
+        if (archive.bytes() >= 0) {
+          progress.expect(archive.bytes());
+        }
+        result =
+            hasShards
+                ? ShardRestorer.of(contents, archive.name(), folder, keys, cluster, progress)
+                : Restorer.of(contents, archive.name(), folder, keys, progress);
+      }
+    }
+    switch (result) {
+      case Restorer.Result.Refused(String reason) ->
+          throw new ToolException(ToolException.FAILED, reason);
+      case Restorer.Result.FromShards restored -> {
+        tools.print(lines(restored, folder, cluster));
+        tools.print(RevivedApiKeys.lines(restored.directory()));
+      }
+      case Restorer.Result.Restored restored -> {
+        SnapshotSummary summary = restored.summary();
+        tools.print(
+            List.of(
+                "Restored "
+                    + ReportText.count(summary.keys(), "key")
+                    + " at revision "
+                    + summary.revision()
+                    + " (entry "
+                    + summary.index()
+                    + ") as "
+                    + restored.file()
+                    + ", "
+                    + ReportText.count(restored.bytes(), "byte"),
+                "Start the server with --storage.data-dir=" + folder));
+        tools.print(RevivedApiKeys.lines(restored.directory()));
+      }
+    }
+  }
+
+  private static List<String> lines(
+      Restorer.Result.FromShards restored, Path folder, @Nullable NewCluster cluster) {
+    String keys = ReportText.count(restored.summary().keys(), "key");
+    String shards = ReportText.count(restored.shards(), "shard");
+    String start = "Start the server with --storage.data-dir=" + folder;
+    if (restored.shards() == 0) {
+      return List.of("Restored " + keys + " at revision " + restored.summary().revision(), start);
+    }
+    if (cluster == null) {
+      return List.of(
+          "Restored " + keys + " as one store without shards",
+          "To keep the backup's "
+              + shards
+              + ", restore it on every node with --node-id and --initial-cluster",
+          start);
+    }
+    return List.of(
+        "Restored "
+            + restored.keys()
+            + " of "
+            + keys
+            + " for node "
+            + cluster.nodeId()
+            + ": the first group, and "
+            + restored.own().size()
+            + " of "
+            + shards
+            + " "
+            + restored.own(),
+        "Restore the same backup with the same options on all other nodes: they get the other shards",
+        start + " and the same raft.node_id and raft.initial_cluster");
+  }
+}

@@ -1,0 +1,45 @@
+package io.raftkv.domain.dedup;
+
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import java.util.List;
+
+/**
+ * The remembered requests of one client, as snapshots contain them. Immutable.
+ *
+ * @param client the client's name; the id of its user and a slash come first if the client
+ *     authenticated
+ * @param lastSeenMillis the replicated time of the last request, in milliseconds since the epoch
+ * @param forgottenUpTo the highest sequence number that was forgotten
+ * @param requests the remembered requests, in ascending order of their sequence numbers
+ */
+public record ClientSession(
+    String client, long lastSeenMillis, long forgottenUpTo, List<Completed> requests) {
+  private static final int OWNER_CHARS = 36; // the length of a UUID
+
+  /** A request and its outcome. */
+  public record Completed(long sequence, Outcome outcome) {}
+
+  /** Rejects impossible values, and requests out of order. */
+  public ClientSession {
+    requests = List.copyOf(requests);
+    long before = forgottenUpTo;
+    for (Completed request : requests) {
+      if (request.sequence() <= before) {
+        throw new IllegalArgumentException("requests out of order");
+      }
+      before = request.sequence();
+    }
+    if (!isClient(client) || forgottenUpTo < 0 || lastSeenMillis < 0) {
+      throw new IllegalArgumentException("impossible client");
+    }
+  }
+
+  private static boolean isClient(String text) {
+    boolean owned = text.length() > OWNER_CHARS && text.charAt(OWNER_CHARS) == '/';
+    return owned
+        ? RequestId.isClient(text.substring(0, OWNER_CHARS))
+            && RequestId.isClient(text.substring(OWNER_CHARS + 1))
+        : RequestId.isClient(text);
+  }
+}

@@ -1,0 +1,270 @@
+package io.raftkv.domain.dedup;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.access.AuthContext;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Outcome;
+import io.raftkv.domain.command.RequestId;
+import io.raftkv.domain.hash.StateHash;
+import io.raftkv.domain.mvcc.MemoryEstimate;
+import java.util.AbstractList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The outcomes of each client's latest requests. If a client retries a request, the store returns
+ * the first outcome and does not apply the request again, even after a restart or a change of
+ * leader.
+ *
+ * <p>Source: D. Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 6.3. The sessions
+ * described there must be opened first; here a client's first request does this. Time comes from
+ * the log, so every replica forgets a client at the same entry.
+ *
+ * <p>The apply thread uses it. Other threads may only {@link #recall} and ask {@link #leavesRoom}.
+ */
+@DomainOnly
+public final class ClientTable {
+  private final RequestLimits limits;
+  private final StateHash hash;
+  private final LinkedHashMap<String, PackedSession> clients; // oldest last request first
+  private final SessionQuotas shares = new SessionQuotas();
+  private long nowMillis;
+  private long bytes;
+
+  public ClientTable(RequestLimits limits, StateHash hash) {
+    this.limits = limits;
+    this.hash = hash;
+    this.clients = new LinkedHashMap<>();
+  }
+
+  /** Returns the {@link MemoryEstimate} of the remembered requests. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** Returns the replicated time. */
+  public long nowMillis() {
+    return nowMillis;
+  }
+
+  /**
+   * Sets the replicated time, and forgets the clients that have been idle for too long. If the time
+   * goes back, clients with a later last request count as seen at the new time.
+   */
+  public synchronized void setTime(long millis) {
+    if (millis < nowMillis) {
+      turnBack(millis);
+    }
+    nowMillis = millis;
+    long silentSince = nowMillis - limits.idleMillis();
+    Iterator<PackedSession> longestSilent = clients.values().iterator();
+    while (longestSilent.hasNext()) {
+      PackedSession client = longestSilent.next();
+      if (client.lastSeenMillis() > silentSince) {
+        return;
+      }
+      longestSilent.remove();
+      bytes -= client.memoryBytes();
+      shares.remove(client);
+      client.removeFrom(hash);
+      client
+          .unpacked()
+          .requests()
+          .forEach(
+              request ->
+                  hash.removeRequest(client.client(), request.sequence(), request.outcome()));
+    }
+  }
+
+  private void turnBack(long millis) {
+    for (Map.Entry<String, PackedSession> latest : clients.sequencedEntrySet().reversed()) {
+      PackedSession client = latest.getValue();
+      if (client.lastSeenMillis() <= millis) {
+        return;
+      }
+      PackedSession seenNow = client.seenAt(millis);
+      client.removeFrom(hash);
+      seenNow.addTo(hash);
+      latest.setValue(seenNow);
+    }
+  }
+
+  /** Returns the outcome to answer without applying the command, or null if it must be applied. */
+  public @Nullable Outcome answer(@Nullable AuthContext sender, Command.Idempotent once) {
+    RequestId whole = once.fence() == null ? null : once.fence().partOf();
+    Outcome ofWhole = whole == null ? null : answer(sender, whole, once.command());
+    if (ofWhole == null) {
+      return answer(sender, once.id(), once.command());
+    }
+    // The sender of a part then asks for the outcome of the whole deletion.
+    return ofWhole instanceof Outcome.RangeDeleted ? new Outcome.WrongShard() : ofWhole;
+  }
+
+  private @Nullable Outcome answer(@Nullable AuthContext sender, RequestId id, Command command) {
+    String name = DedupRules.clientOf(sender, id);
+    if (!hasRoomFor(name)) {
+      return new Outcome.TooManyClients();
+    }
+    Outcome known = recall(name, id.sequence());
+    return known == null ? null : answerOf(command, known);
+  }
+
+  /** Returns whether a request of this client can be remembered. */
+  public boolean hasRoomFor(String name) {
+    return clients.size() < limits.clients() || clients.containsKey(name);
+  }
+
+  /**
+   * Returns whether the users hold less than they leave free, so that the client of one of them may
+   * have another request remembered. They can thus take half of what the others leave.
+   */
+  public synchronized boolean leavesRoom(Predicate<UUID> users, String name, long bytesMax) {
+    long freeClients =
+        clients.containsKey(name) ? Long.MAX_VALUE : limits.clients() - clients.size();
+    long freeBytes = bytesMax - bytes;
+    if (clients.size() < freeClients && bytes < freeBytes) {
+      return true;
+    }
+    SessionQuotas.Share own = shares.of(users);
+    return own.clients() < freeClients && own.bytes() < freeBytes;
+  }
+
+  /** Returns the outcome of an earlier request, or null if there was none. */
+  public synchronized @Nullable Outcome recall(String name, long sequence) {
+    PackedSession client = clients.get(name);
+    if (client == null) {
+      return null;
+    }
+    Outcome outcome = client.outcome(sequence);
+    return outcome == null && sequence <= client.forgottenUpTo()
+        ? new Outcome.RequestForgotten(client.forgottenUpTo())
+        : outcome;
+  }
+
+  /** Returns the answer to a command whose id has had this outcome before. */
+  static Outcome answerOf(Command command, Outcome known) {
+    return known instanceof Outcome.RequestForgotten || fits(command, known)
+        ? known
+        : new Outcome.RequestIdReused();
+  }
+
+  /** Returns whether the command can have this outcome. */
+  private static boolean fits(Command command, Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Written _ -> command instanceof Command.Put;
+      case Outcome.Deleted _ -> command instanceof Command.Delete;
+      case Outcome.DeadlineSet _ -> command instanceof Command.SetDeadline;
+      case Outcome.KeyNotFound _ ->
+          command instanceof Command.SetDeadline || command instanceof Command.OrderedTxn;
+      case Outcome.BatchApplied(long _, List<Long> versions) ->
+          command instanceof Command.Batch batch && batch.changes().size() == versions.size();
+      case Outcome.TxnApplied(long _, boolean succeeded, List<Outcome.Effect> effects) ->
+          command instanceof Command.Txn txn
+              && effects.size() == (succeeded ? txn.then() : txn.otherwise()).size();
+      case Outcome.PreconditionFailed(int change, long _, long _) ->
+          switch (command) {
+            case Command.Batch batch -> change < batch.changes().size();
+            case Command.Put _, Command.Delete _ -> change == 0;
+            case Command.Txn _,
+                Command.SetDeadline _,
+                Command.Idempotent _,
+                Command.Authenticated _,
+                Command.ChangeAccess _,
+                Command.Internal _,
+                Command.LeaseCommand _,
+                Command.DeleteRange _,
+                Command.OrderedTxn _,
+                Command.Compact _,
+                Command.BumpRevision _ ->
+                false;
+          };
+      case Outcome.AccessChanged _,
+          Outcome.AccessRefused _,
+          Outcome.Denied _,
+          Outcome.Expired _,
+          Outcome.StoreIdSet _,
+          Outcome.RequestForgotten _,
+          Outcome.RequestIdReused _,
+          Outcome.TooManyClients _,
+          Outcome.LeaseGranted _,
+          Outcome.LeaseExists _,
+          Outcome.LeaseNotFound _,
+          Outcome.LeasesEnded _,
+          Outcome.Compacted _,
+          Outcome.AlreadyCompacted _,
+          Outcome.RevisionNotReached _,
+          Outcome.WrongShard _,
+          Outcome.ShardCommandApplied _,
+          Outcome.ShardCommandRejected _ ->
+          false;
+      case Outcome.RangeDeleted _ -> command instanceof Command.DeleteRange;
+      case Outcome.TooManyKeys _ ->
+          command instanceof Command.DeleteRange || command instanceof Command.OrderedTxn;
+      case Outcome.OrderedTxnApplied(long _, List<Boolean> path, List<Long> effects) ->
+          command instanceof Command.OrderedTxn txn && txn.branches().fits(path, effects.size());
+    };
+  }
+
+  /** Remembers the outcome of a request that was applied for the first time. */
+  public synchronized void remember(String client, long sequence, Outcome outcome) {
+    PackedSession before = clients.remove(client);
+    ClientSession.Completed request = new ClientSession.Completed(sequence, outcome);
+    PackedSession after =
+        (before == null ? PackedSession.none(client, nowMillis) : before)
+            .with(request, nowMillis, limits.requestsPerClient());
+    clients.put(client, after);
+    bytes += after.memoryBytes();
+    shares.add(after);
+    if (before != null) {
+      bytes -= before.memoryBytes();
+      shares.remove(before);
+      before.removeFrom(hash);
+      before
+          .upTo(after.forgottenUpTo())
+          .forEach(old -> hash.removeRequest(client, old.sequence(), old.outcome()));
+    }
+    after.addTo(hash);
+    if (sequence > after.forgottenUpTo()) {
+      hash.addRequest(client, request.sequence(), request.outcome());
+    }
+  }
+
+  /** Adds a client from a snapshot. Clients must be added in the order of their last requests. */
+  public synchronized void load(ClientSession client) {
+    PackedSession packed = PackedSession.of(client);
+    if (clients.putIfAbsent(client.client(), packed) != null) {
+      throw new IllegalArgumentException("the same client was added twice");
+    }
+    bytes += packed.memoryBytes();
+    shares.add(packed);
+    packed.addTo(hash);
+    client
+        .requests()
+        .forEach(
+            request -> hash.addRequest(client.client(), request.sequence(), request.outcome()));
+  }
+
+  /**
+   * Returns all clients as they are now, in the order of their last requests. Each is unpacked when
+   * it is read.
+   */
+  public List<ClientSession> clients() {
+    List<PackedSession> packed = List.copyOf(clients.values());
+    return new AbstractList<>() {
+      @Override
+      public ClientSession get(int index) {
+        return packed.get(index).unpacked();
+      }
+
+      @Override
+      public int size() {
+        return packed.size();
+      }
+    };
+  }
+}

@@ -1,0 +1,11 @@
+package io.raftkv.domain.hash;
+
+import java.util.HexFormat;
+
+/** The hash of a state. Replicas that have applied the same log entries have the same hash. */
+public record StateDigest(long high, long low) {
+  /** Returns the hash as 32 hexadecimal digits. */
+  public String hex() {
+    return HexFormat.of().toHexDigits(high) + HexFormat.of().toHexDigits(low);
+  }
+}

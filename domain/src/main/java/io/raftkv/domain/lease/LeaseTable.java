@@ -1,0 +1,150 @@
+package io.raftkv.domain.lease;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.access.LeaseOwner;
+import io.raftkv.domain.access.Principal;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.mvcc.MemoryEstimate;
+import io.raftkv.domain.mvcc.VersionedValue;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leases, and the keys that are attached to them. The apply thread writes while any number of
+ * threads read. A reader may see part of a command that is being applied.
+ */
+public final class LeaseTable {
+  private static final Comparator<Attachment> BY_LEASE_AND_KEY =
+      Comparator.comparingLong(Attachment::lease)
+          .thenComparing(Attachment::key, Comparator.nullsFirst(Comparator.naturalOrder()));
+
+  private final ConcurrentNavigableMap<Long, Lease> leases = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListSet<Attachment> attachments =
+      new ConcurrentSkipListSet<>(BY_LEASE_AND_KEY);
+  private final List<Consumer<Lease>> endListeners = new CopyOnWriteArrayList<>();
+  private final ConcurrentNavigableMap<Key, Owned> byRoot = new ConcurrentSkipListMap<>();
+
+  @DomainOnly
+  public LeaseTable() {}
+
+  /** The number of leases of a root. They share one object for the owner, as a root can be long. */
+  private record Owned(LeaseOwner owner, long leases) {}
+
+  /**
+   * A key that is attached to a lease.
+   *
+   * @param key null only in a bound for a search; it comes before all keys
+   */
+  private record Attachment(long lease, @Nullable Key key) {}
+
+  /** Returns the lease; null if there is none with this id. */
+  public @Nullable Lease get(long id) {
+    return leases.get(id);
+  }
+
+  /** Returns whether no lease exists. */
+  public boolean isEmpty() {
+    return leases.isEmpty();
+  }
+
+  /** Returns the number of leases. */
+  public int size() {
+    return leases.size();
+  }
+
+  /** Returns all leases as they are now, by ascending id. */
+  public List<Lease> all() {
+    return List.copyOf(leases.values());
+  }
+
+  /** Returns a live view of the leases whose id is greater than this one, by ascending id. */
+  public Iterable<Lease> after(long id) {
+    return leases.tailMap(id, false).values();
+  }
+
+  /** Returns a live view of the keys that are attached to the lease, in ascending order. */
+  public Iterable<Key> keys(long id) {
+    return () ->
+        attachments.tailSet(new Attachment(id, null)).stream()
+            .takeWhile(attachment -> attachment.lease() == id)
+            .map(attachment -> Objects.requireNonNull(attachment.key()))
+            .iterator();
+  }
+
+  /**
+   * Tells the listener of each lease that ends in this table, on the apply thread. Returns the
+   * action that removes the listener.
+   */
+  public Runnable onEnd(Consumer<Lease> listener) {
+    endListeners.add(listener);
+    return () -> endListeners.remove(listener);
+  }
+
+  /**
+   * Returns the {@link MemoryEstimate} of the leases whose roots are in the range, without keys.
+   */
+  public long bytesOfRoots(KeyRange range) {
+    long count = 0;
+    for (Owned owned : range.within(byRoot).values()) {
+      count += owned.leases();
+    }
+    return count * MemoryEstimate.LEASE_BYTES;
+  }
+
+  /** Returns whether the command revokes a lease that does not exist for the caller. */
+  @DomainOnly
+  public boolean revokesForeign(Command command, Principal caller) {
+    return command instanceof Command.RevokeLease(long id)
+        && leases.get(id) instanceof Lease(_, _, _, LeaseOwner owner)
+        && owner != null
+        && !owner.admits(caller.scope().root(), caller.rights().writable());
+  }
+
+  /** Adds the lease, and returns the equal object that the table keeps. */
+  @DomainOnly
+  public Lease add(Lease lease) {
+    Lease kept = lease;
+    LeaseOwner owner = lease.owner();
+    if (owner != null && owner.root() != null) {
+      Owned before = byRoot.getOrDefault(owner.root(), new Owned(owner, 0));
+      byRoot.put(owner.root(), new Owned(before.owner(), before.leases() + 1));
+      kept = new Lease(lease.id(), lease.timeToLiveMillis(), lease.grantIndex(), before.owner());
+    }
+    leases.put(kept.id(), kept);
+    return kept;
+  }
+
+  /** Removes a lease, whose keys are to be removed next. */
+  @DomainOnly
+  public void remove(Lease lease) {
+    leases.remove(lease.id());
+    if (lease.owner() instanceof LeaseOwner(Key root) && root != null) {
+      byRoot.computeIfPresent(
+          root, (_, all) -> all.leases() == 1 ? null : new Owned(all.owner(), all.leases() - 1));
+    }
+    endListeners.forEach(listener -> listener.accept(lease));
+  }
+
+  @DomainOnly
+  public void attach(Key key, VersionedValue versioned) {
+    if (versioned.lease() != Command.NO_LEASE) {
+      attachments.add(new Attachment(versioned.lease(), key));
+    }
+  }
+
+  @DomainOnly
+  public void detach(Key key, VersionedValue versioned) {
+    if (versioned.lease() != Command.NO_LEASE) {
+      attachments.remove(new Attachment(versioned.lease(), key));
+    }
+  }
+}

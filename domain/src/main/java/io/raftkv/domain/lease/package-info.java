@@ -1,0 +1,3 @@
+/** The leases, and the keys that are attached to them. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.domain.lease;

@@ -1,0 +1,225 @@
+package io.raftkv.domain.mvcc;
+
+import io.raftkv.domain.DomainOnly;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes of the latest revisions, from which watches are served.
+ *
+ * <p>The apply thread writes while any number of threads read without locks. Readers must ignore
+ * revisions above the published view's. The {@link Retention} limits the history in revisions and
+ * in bytes, but the newest revision is always kept.
+ */
+public final class ChangeHistory {
+  private static final int CHUNK_BITS = 10;
+  private static final int CHUNK = 1 << CHUNK_BITS;
+
+  private final Supplier<Retention> limits;
+
+  private volatile Kept all = new Kept(List.of(), 0, new Window(0, List.of()));
+  private volatile long floor;
+  private long newest;
+  private long count; // of the kept revisions
+  private final AtomicLong bytes = new AtomicLong(); // other threads only read it
+
+  /**
+   * The bytes of values that have left the store without a change, by the revision that has them.
+   */
+  private final Map<Long, Long> movedBytes = new HashMap<>();
+
+  /**
+   * The kept revisions. Readers see either all of a leap or nothing of it.
+   *
+   * @param earlier those before the last leaps, the oldest first; usually there were no leaps
+   * @param begun the revision before the first one in the window
+   */
+  private record Kept(List<Span> earlier, long begun, Window window) {}
+
+  /** The revisions between two leaps. There may be none. */
+  private record Span(long first, long last, Window window) {}
+
+  /** Revisions in chunks of equal size, so that a revision is located without a search. */
+  private record Window(long firstChunk, List<AtomicReferenceArray<@Nullable Changes>> chunks) {
+    @Nullable AtomicReferenceArray<@Nullable Changes> of(long revision) {
+      long position = (revision >>> CHUNK_BITS) - firstChunk;
+      return position < 0 || position >= chunks.size() ? null : chunks.get((int) position);
+    }
+  }
+
+  /** Creates an empty history. The first revision to add is {@code revision + 1}. */
+  @DomainOnly
+  public ChangeHistory(Supplier<Retention> limits, long revision) {
+    this.limits = limits;
+    beginAt(revision);
+  }
+
+  /** Drops all changes. The next revision to add is {@code revision + 1}. Apply thread only. */
+  @DomainOnly
+  public void beginAt(long revision) {
+    floor = revision; // first, so that a reader that misses a revision sees the floor
+    newest = revision;
+    bytes.set(0);
+    movedBytes.clear();
+    count = 0;
+    all = new Kept(List.of(), revision, new Window(revision >>> CHUNK_BITS, List.of()));
+  }
+
+  /** Leaves out the revisions up to this one, which nothing will have. Apply thread only. */
+  @DomainOnly
+  public void leapTo(long revision) {
+    Kept before = all;
+    List<Span> spans = new ArrayList<>(before.earlier());
+    if (spans.isEmpty() || newest > before.begun()) { // else the last leap becomes longer
+      spans.add(new Span(Math.max(floor, before.begun()) + 1, newest, before.window()));
+    }
+    newest = revision;
+    all = new Kept(List.copyOf(spans), revision, new Window(revision >>> CHUNK_BITS, List.of()));
+  }
+
+  /** Returns the revision itself, or the first one after it if the history leaps over it. */
+  public long afterLeap(long revision) {
+    Kept now = all;
+    List<Span> spans = now.earlier();
+    long found = revision;
+    for (int i = 0; i < spans.size(); i++) {
+      long next = i + 1 < spans.size() ? spans.get(i + 1).first() : now.begun() + 1;
+      if (found > spans.get(i).last() && found < next) {
+        found = next; // which may be left out by the next leap
+      }
+    }
+    return found;
+  }
+
+  /** Drops all changes up to this revision, except for those of the newest. Apply thread only. */
+  @DomainOnly
+  public void dropUpTo(long revision) {
+    while (floor < Math.min(revision, newest - 1)) {
+      dropOldest();
+    }
+  }
+
+  /** Returns the newest revision whose changes, like all earlier ones, have been dropped. */
+  public long floor() {
+    return floor;
+  }
+
+  /** Returns the changes of the revision, or null if they were dropped or do not exist yet. */
+  public @Nullable Changes at(long revision) {
+    Kept now = all;
+    Changes found = at(revision, now.window());
+    for (Span span : found == null ? now.earlier() : List.<Span>of()) {
+      if (span.first() <= revision && revision <= span.last()) {
+        return at(revision, span.window());
+      }
+    }
+    return found;
+  }
+
+  private static @Nullable Changes at(long revision, Window window) {
+    AtomicReferenceArray<@Nullable Changes> chunk = window.of(revision);
+    return chunk == null ? null : chunk.get(slot(revision));
+  }
+
+  private static int slot(long revision) {
+    return (int) (revision & (CHUNK - 1));
+  }
+
+  /** Adds the changes of the next revision. Apply thread only. */
+  @DomainOnly
+  public void add(Changes changes) {
+    if (changes.revision() != newest + 1) {
+      throw new IllegalArgumentException(
+          "revision " + changes.revision() + " cannot follow " + newest);
+    }
+    newest = changes.revision();
+    bytes.addAndGet(changes.approximateBytes());
+    count++;
+    AtomicReferenceArray<@Nullable Changes> chunk = all.window().of(newest);
+    if (chunk == null) {
+      chunk = grow();
+    }
+    chunk.set(slot(newest), changes);
+    trim();
+  }
+
+  /** Returns the approximate memory of the changes, in bytes. */
+  public long bytes() {
+    return bytes.get();
+  }
+
+  /** Returns the most memory that the changes may take now, in bytes. */
+  public long limitBytes() {
+    return limits.get().bytes();
+  }
+
+  /**
+   * Counts a value whose key has moved to another group. No later change counts it, but the change
+   * that wrote it still holds it. Apply thread only.
+   */
+  @DomainOnly
+  public void countMoved(VersionedValue version) {
+    if (at(version.modRevision()) != null) {
+      long size = MemoryEstimate.ofValue(version.value().size());
+      movedBytes.merge(version.modRevision(), size, Long::sum);
+      bytes.addAndGet(size);
+      trim();
+    }
+  }
+
+  /** Drops the changes that exceed the limits. Apply thread only. */
+  public void trim() {
+    Retention retention = limits.get();
+    while (floor + 1 < newest
+        && (count > retention.revisions() || bytes.get() > retention.bytes())) {
+      dropOldest();
+    }
+  }
+
+  /** Appends a chunk, and drops the chunks that are empty. */
+  private AtomicReferenceArray<@Nullable Changes> grow() {
+    Kept now = all;
+    long first = (Math.max(floor, now.begun()) + 1) >>> CHUNK_BITS;
+    List<AtomicReferenceArray<@Nullable Changes>> chunks = new ArrayList<>();
+    for (long i = first; i < newest >>> CHUNK_BITS; i++) {
+      AtomicReferenceArray<@Nullable Changes> kept = now.window().of(i << CHUNK_BITS);
+      if (kept != null) {
+        chunks.add(kept);
+      } else {
+        first = i + 1;
+      }
+    }
+    AtomicReferenceArray<@Nullable Changes> added = new AtomicReferenceArray<>(CHUNK);
+    chunks.add(added);
+    all = new Kept(now.earlier(), now.begun(), new Window(first, List.copyOf(chunks)));
+    return added;
+  }
+
+  private void dropOldest() {
+    long oldest = floor + 1;
+    Kept now = all;
+    List<Span> spans = now.earlier();
+    Span span = spans.isEmpty() ? null : spans.getFirst();
+    if (span != null && oldest > span.last()) {
+      floor = spans.size() > 1 ? spans.get(1).first() - 1 : now.begun();
+      all = new Kept(List.copyOf(spans.subList(1, spans.size())), now.begun(), now.window());
+      return;
+    }
+    AtomicReferenceArray<@Nullable Changes> chunk =
+        (span == null ? now.window() : span.window()).of(oldest);
+    Changes dropped = chunk == null ? null : chunk.get(slot(oldest));
+    floor = oldest; // first, so that a reader that misses the changes sees the floor
+    if (chunk != null && dropped != null) {
+      Long moved = movedBytes.isEmpty() ? null : movedBytes.remove(oldest);
+      bytes.addAndGet(-dropped.approximateBytes() - (moved == null ? 0 : moved));
+      count--;
+      chunk.set(slot(oldest), null);
+    }
+  }
+}

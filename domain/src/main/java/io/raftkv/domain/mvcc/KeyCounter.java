@@ -1,0 +1,55 @@
+package io.raftkv.domain.mvcc;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.key.KeyRange;
+
+/**
+ * Counts the keys of a range without visiting them. For an earlier revision, the counter takes back
+ * the changes since then. Any thread may count.
+ */
+public final class KeyCounter {
+  /** The most revisions to take back. Beyond that, a visit of the keys takes no longer. */
+  private static final long TAKEN_BACK_MAX = 50_000;
+
+  private final KeySpace keySpace;
+  private final ChangeHistory history;
+
+  @DomainOnly
+  public KeyCounter(KeySpace keySpace, ChangeHistory history) {
+    this.keySpace = keySpace;
+    this.history = history;
+  }
+
+  /** Returns the keys that this object counts. */
+  public KeySpace keySpace() {
+    return keySpace;
+  }
+
+  /**
+   * Returns the number of keys that the range had at the revision, which must have been published.
+   * The caller checks {@link KeySpace#floor()} afterwards, as after a scan.
+   */
+  public long count(KeyRange range, long revision) {
+    KeySpace.Counted counted = keySpace.counted();
+    if (counted.revision() - revision > TAKEN_BACK_MAX) {
+      return visit(range, revision);
+    }
+    long count = counted.count(range);
+    for (long later = counted.revision(); later > revision; later--) {
+      Changes changes = history.at(later);
+      if (changes == null) {
+        return visit(range, revision); // the history begins later, or skips revisions
+      }
+      for (KeyChange change : changes.changes()) {
+        count -= range.contains(change.key()) ? change.keysAdded() : 0;
+      }
+    }
+    return count;
+  }
+
+  private long visit(KeyRange range, long revision) {
+    long[] count = new long[1];
+    keySpace.scan(range, revision, false, _ -> ++count[0] > 0);
+    return count[0];
+  }
+}

@@ -1,0 +1,311 @@
+package io.raftkv.domain.mvcc;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import java.util.ArrayDeque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ordered map from keys to their versions.
+ *
+ * <p>The apply thread writes while any number of threads read without locks. New versions are
+ * linked in front of the old ones before their revision is published. So a reader at a published
+ * revision always sees the versions of that revision, no matter what is written meanwhile.
+ *
+ * <p>Versions below the {@link #floor()} are dropped. A reader must check the floor <em>after</em>
+ * it has read, and discard its result if its revision is below the floor.
+ */
+public final class KeySpace {
+  /**
+   * The number of old versions to drop for each newly superseded one, and of bytes for each byte.
+   * It is above one, so that history shrinks whenever it exceeds its limits.
+   */
+  private static final int DROPPED_PER_SUPERSEDED = 4;
+
+  /** The approximate memory for a superseded version besides its value and key, in bytes. */
+  private static final int VERSION_OVERHEAD_BYTES = 160;
+
+  private final VersionTree newest = new VersionTree();
+  private final ArrayDeque<Superseded> history = new ArrayDeque<>();
+  private final Supplier<Retention> limits;
+  private final Set<Image> images = ConcurrentHashMap.newKeySet();
+  private final Set<Pin> pins = ConcurrentHashMap.newKeySet();
+  private long historyBytes;
+  private volatile long publishedHistoryBytes;
+  private int supersededSinceCompaction;
+  private long bytesSinceCompaction;
+  private long largestEntryBytes; // the most that one entry has superseded while over the limit
+  private long lastAddedRevision;
+  private int longestKeyBytes; // of all keys so far; apply thread only
+  private long compactedTo; // by a command; apply thread only
+  private volatile long floor;
+  private volatile long dropped;
+  private volatile Counted counted = new Counted(TreeNode.Leaf.EMPTY, 0);
+
+  /** The keys as of a revision, for counts only: their versions may be newer. */
+  record Counted(TreeNode root, long revision) {
+    long count(KeyRange range) {
+      return VersionTree.count(root, range);
+    }
+  }
+
+  /** Creates an empty key space. */
+  @DomainOnly
+  public KeySpace(Supplier<Retention> limits) {
+    this.limits = limits;
+  }
+
+  /**
+   * A version that superseded older ones. It leads to the versions to cut off without a walk along
+   * the list of versions.
+   *
+   * @param removed the key if the version is a tombstone, which goes with its history; otherwise
+   *     null, because the key object of a command should not stay in memory
+   * @param by the newer version
+   * @param bytes the approximate memory of the superseded version
+   */
+  private record Superseded(@Nullable Key removed, VersionedValue by, long bytes) {
+    long sinceRevision() {
+      return by.modRevision();
+    }
+  }
+
+  /** Returns the size of the longest key that this key space has had. Apply thread only. */
+  @DomainOnly
+  public int longestKeyBytes() {
+    return longestKeyBytes;
+  }
+
+  /** Returns the newest version of the key, possibly a tombstone or not yet published, or null. */
+  public @Nullable VersionedValue newest(Key key) {
+    return newest.get(key);
+  }
+
+  /** Returns the keys to count, as of the latest revision that was published or is about to be. */
+  Counted counted() {
+    return counted;
+  }
+
+  /** Lets readers count the keys of this revision, before its view is published. */
+  @DomainOnly
+  public void publishCounts(long revision) {
+    counted = new Counted(newest.root(), revision);
+  }
+
+  /** Returns the lowest revision at which reads get complete answers. */
+  public long floor() {
+    return floor;
+  }
+
+  /**
+   * Returns whether all versions of the revision are in memory, even if reads of it are refused.
+   */
+  @DomainOnly
+  public boolean holds(long revision) {
+    return dropped <= revision;
+  }
+
+  /**
+   * Passes the keys of the range that existed at the revision to the visitor, in order. Stops when
+   * the visitor returns false.
+   */
+  public void scan(KeyRange range, long revision, boolean reverse, Predicate<KeyEntry> visitor) {
+    if (range.isEmpty()) {
+      return;
+    }
+    newest.scan(
+        range,
+        reverse,
+        (key, head) -> {
+          VersionedValue versioned = head.at(revision);
+          return versioned == null
+              || versioned.isTombstone()
+              || visitor.test(new KeyEntry(key, versioned));
+        });
+  }
+
+  /** Adds a new version of the key. Apply thread only. */
+  @DomainOnly
+  public void add(Key key, VersionedValue versioned) {
+    // Only a command with several changes can write a key twice, so others save the search.
+    VersionedValue replaced = versioned.modRevision() == lastAddedRevision ? newest.get(key) : null;
+    lastAddedRevision = versioned.modRevision();
+    newest.put(key, versioned);
+    longestKeyBytes = Math.max(longestKeyBytes, key.size());
+    VersionedValue previous = versioned.previous();
+    if (previous != null || versioned.isTombstone()) {
+      long bytes = VERSION_OVERHEAD_BYTES + (versioned.isTombstone() ? key.size() : 0L);
+      bytes += versioned.bytesReplacedOf(previous);
+      if (replaced != null && replaced != previous && !replaced.isTombstone()) {
+        // No reader sees this version, but the history holds it.
+        bytes += MemoryEstimate.ofValue(replaced.value().size());
+      }
+      history.add(new Superseded(versioned.isTombstone() ? key : null, versioned, bytes));
+      historyBytes += bytes;
+      bytesSinceCompaction += bytes;
+      supersededSinceCompaction++;
+    }
+  }
+
+  /**
+   * Keeps the versions of a published revision and all later ones, until the pin is closed or they
+   * take too much memory. Any thread may call this.
+   */
+  public Pin pin(long revision) {
+    Pin pin = new Pin(revision);
+    pins.add(pin);
+    return pin;
+  }
+
+  /** The versions that a write under way needs for its answer. Thread-safe. */
+  public final class Pin implements AutoCloseable {
+    private final long from;
+
+    private Pin(long from) {
+      this.from = from;
+    }
+
+    /** Returns whether the keys are complete at the revision. Ask after the read. */
+    public boolean covers(KeySpace keys, long revision) {
+      return keys == KeySpace.this && from <= revision && holds(revision);
+    }
+
+    @Override
+    public void close() {
+      pins.remove(this);
+    }
+  }
+
+  /** A reader of all keys at one revision, for which the key space keeps old versions. */
+  @DomainOnly
+  public interface Image {
+    long revision();
+
+    /** Returns whether the image becomes void because a transfer replaces the key's versions. */
+    boolean spoil(Key key, VersionedValue next);
+  }
+
+  /** Keeps the history that the image needs until the image is released. Apply thread only. */
+  @DomainOnly
+  public void retain(Image image) {
+    images.add(image);
+  }
+
+  @DomainOnly
+  public void release(Image image) {
+    images.remove(image);
+  }
+
+  /**
+   * Makes all images void, because keys are about to come or go that no revision tells apart. Apply
+   * thread only.
+   */
+  @DomainOnly
+  public void spoilImages(Key key, VersionedValue next) {
+    images.removeIf(image -> image.spoil(key, next));
+  }
+
+  /**
+   * Returns the memory of the older versions as of the last entry, in bytes. Any thread may ask.
+   */
+  public long historyBytes() {
+    return publishedHistoryBytes;
+  }
+
+  /** Raises the floor. Older versions may stay in memory, but reads of them are refused. */
+  @DomainOnly
+  public void beginHistoryAt(long revision) {
+    floor = revision;
+  }
+
+  /** Refuses reads of earlier revisions, and lets {@link #compact} drop them. Apply thread only. */
+  @DomainOnly
+  public void compactTo(long revision) {
+    compactedTo = revision;
+    floor = Math.max(floor, revision);
+  }
+
+  /**
+   * Drops history that exceeds the {@link Retention}. A call drops a few times the versions and the
+   * bytes that were superseded since the last call. So history never grows beyond its limit, and no
+   * call takes long. Apply thread only, after the revision has been published.
+   */
+  @DomainOnly
+  public void compact(long publishedRevision) {
+    int versions = DROPPED_PER_SUPERSEDED * (1 + supersededSinceCompaction);
+    long bytesLeft = historyBytes - DROPPED_PER_SUPERSEDED * bytesSinceCompaction;
+    largestEntryBytes = Math.max(largestEntryBytes, bytesSinceCompaction);
+    supersededSinceCompaction = 0;
+    bytesSinceCompaction = 0;
+    compact(publishedRevision, versions, bytesLeft);
+  }
+
+  /** Drops all history that exceeds the {@link Retention}. Apply thread only. */
+  public void trim(long publishedRevision) {
+    compact(publishedRevision, 0, 0);
+  }
+
+  /**
+   * Drops history beyond the limits, until both that many versions are gone and that much is left.
+   */
+  private void compact(long publishedRevision, int versions, long bytesLeft) {
+    Retention retention = limits.get();
+    long keptFrom = keptFrom(publishedRevision, retention);
+    long target = Math.min(bytesLeft, retention.imageBytes());
+    for (int i = 0; i < versions || historyBytes > target; i++) {
+      Superseded oldest = history.peek();
+      if (oldest == null
+          || oldest.sinceRevision() > keptFrom
+          || (oldest.sinceRevision()
+                  > Math.max(compactedTo, publishedRevision - retention.revisions())
+              && historyBytes <= retention.bytes())) {
+        break;
+      }
+      history.remove();
+      historyBytes -= oldest.bytes();
+      drop(oldest);
+    }
+    if (historyBytes <= retention.bytes()) {
+      largestEntryBytes = 0;
+    }
+    publishedHistoryBytes = historyBytes;
+  }
+
+  /** Returns the oldest revision that images and pins need. They end if they take too much. */
+  private long keptFrom(long publishedRevision, Retention retention) {
+    if (historyBytes > retention.imageBytes()) {
+      images.clear(); // holds() tells the images
+    }
+    // A deletion of any size can return its values: they took the same memory before it.
+    if (historyBytes - largestEntryBytes > retention.imageBytes()) {
+      pins.clear();
+    }
+    long keptFrom = publishedRevision;
+    for (Image image : images) {
+      keptFrom = Math.min(keptFrom, image.revision());
+    }
+    for (Pin pin : pins) {
+      keptFrom = Math.min(keptFrom, pin.from);
+    }
+    return keptFrom;
+  }
+
+  private void drop(Superseded superseded) {
+    VersionedValue kept = superseded.by();
+    dropped = kept.modRevision();
+    floor =
+        Math.max(
+            floor,
+            dropped); // before the cut, so that a reader that misses a version sees the floor
+    kept.cutHistory();
+    Key removed = superseded.removed();
+    if (removed != null) {
+      newest.remove(removed, kept); // does nothing if the key was created again
+    }
+  }
+}

@@ -1,0 +1,33 @@
+package io.raftkv.domain.mvcc;
+
+import io.raftkv.domain.snapshot.StateImage;
+
+/**
+ * The limits for history. The oldest history is dropped as soon as one limit is exceeded.
+ *
+ * @param revisions the number of past revisions that can be read
+ * @param bytes the approximate memory for superseded versions
+ * @param imageBytes the approximate memory for superseded versions while a {@link StateImage} needs
+ *     them; beyond it the image becomes void
+ */
+public record Retention(long revisions, long bytes, long imageBytes) {
+  private static final long IMAGE_BYTES_LEAST = 64L << 20;
+
+  /** Rejects negative limits, and an {@code imageBytes} below {@code bytes}. */
+  public Retention {
+    if (revisions < 0 || bytes < 0 || imageBytes < bytes) {
+      throw new IllegalArgumentException(
+          "limits must not be negative, nor lower for images: "
+              + revisions
+              + ", "
+              + bytes
+              + ", "
+              + imageBytes);
+    }
+  }
+
+  /** Creates limits that leave images 64 MiB, or {@code bytes} if that is more. */
+  public Retention(long revisions, long bytes) {
+    this(revisions, bytes, Math.max(bytes, IMAGE_BYTES_LEAST));
+  }
+}

@@ -1,0 +1,308 @@
+package io.raftkv.domain.mvcc;
+
+import io.raftkv.domain.key.Key;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node of a {@link VersionTree}. All leaves have the same depth. Nodes are immutable, except that
+ * the writer replaces the newest versions in a leaf in place. It does so only if the number of
+ * living keys stays the same.
+ */
+abstract sealed class TreeNode {
+  /** Returns the number of keys or children. */
+  abstract int width();
+
+  /** Returns the number of keys below this node whose newest version is no tombstone. */
+  abstract long living();
+
+  /** Returns whether the node must be split. */
+  abstract boolean isTooWide();
+
+  /** Returns whether the node should be joined with a neighbour. */
+  abstract boolean isNarrow();
+
+  /**
+   * Splits the node in two.
+   *
+   * @param last whether this is the last child of its parent. Keys that arrive in ascending order
+   *     all go there, and the left half gets no more of them. So it keeps most entries, and the
+   *     right half gets just enough not to be {@linkplain #isNarrow narrow}
+   */
+  abstract Halves split(boolean last);
+
+  /**
+   * Returns a node with the entries of this node and the next one, which is of the same kind.
+   * Returns null if that node would be too wide.
+   */
+  abstract @Nullable TreeNode joined(Key separator, TreeNode next);
+
+  /**
+   * Returns a copy with the version, or changes and returns this node if the key lives on, or stays
+   * removed.
+   */
+  abstract TreeNode with(Key key, VersionedValue version);
+
+  /** Returns a copy without the key, or this node unless the version is the key's newest. */
+  abstract TreeNode without(Key key, VersionedValue version);
+
+  /**
+   * The two halves of a split node.
+   *
+   * @param separator a key that is greater than all keys on the left, and not greater than any key
+   *     on the right
+   */
+  record Halves(TreeNode left, Key separator, TreeNode right) {}
+
+  /** A leaf: keys in ascending order and the newest version of each. */
+  static final class Leaf extends TreeNode {
+    static final Leaf EMPTY = new Leaf(SortedKeys.NONE, new VersionedValue[0]);
+
+    private static final int WIDTH_MAX = 32;
+
+    // Read with acquire and replaced with release, so that a reader sees a version completely.
+    private static final VarHandle SLOT =
+        MethodHandles.arrayElementVarHandle(VersionedValue[].class);
+
+    private final SortedKeys keys;
+    private final VersionedValue[] newest;
+    private final int living;
+
+    private Leaf(SortedKeys keys, VersionedValue[] newest) {
+      this.keys = keys;
+      this.newest = newest;
+      int count = 0;
+      for (VersionedValue version : newest) {
+        count += version.isTombstone() ? 0 : 1;
+      }
+      living = count;
+    }
+
+    Key key(int position) {
+      return keys.get(position);
+    }
+
+    VersionedValue newest(int position) {
+      return (VersionedValue) SLOT.getAcquire(newest, position);
+    }
+
+    /** Returns the position of the key, or {@code -(insertion point) - 1} if the key is absent. */
+    int find(Key key) {
+      return keys.find(key);
+    }
+
+    @Override
+    Leaf with(Key key, VersionedValue version) {
+      int found = find(key);
+      if (found >= 0) {
+        if (newest[found].isTombstone() != version.isTombstone()) {
+          VersionedValue[] others = newest.clone();
+          others[found] = version;
+          return new Leaf(keys, others);
+        }
+        SLOT.setRelease(newest, found, version);
+        return this;
+      }
+      int at = -(found + 1);
+      VersionedValue[] more = Arrays.copyOf(newest, newest.length + 1);
+      more[at] = version;
+      System.arraycopy(newest, at, more, at + 1, newest.length - at);
+      return new Leaf(keys.replaced(at, at, key), more);
+    }
+
+    @Override
+    Leaf without(Key key, VersionedValue version) {
+      int at = find(key);
+      if (at < 0 || newest[at] != version) {
+        return this;
+      }
+      VersionedValue[] fewer = Arrays.copyOf(newest, newest.length - 1);
+      System.arraycopy(newest, at + 1, fewer, at, fewer.length - at);
+      return new Leaf(keys.replaced(at, at + 1), fewer);
+    }
+
+    @Override
+    int width() {
+      return newest.length;
+    }
+
+    @Override
+    long living() {
+      return living;
+    }
+
+    @Override
+    boolean isTooWide() {
+      return newest.length > WIDTH_MAX;
+    }
+
+    @Override
+    boolean isNarrow() {
+      return newest.length < WIDTH_MAX / 4;
+    }
+
+    @Override
+    Halves split(boolean last) {
+      int at = last ? newest.length - WIDTH_MAX / 4 : newest.length / 2;
+      return new Halves(part(0, at), key(at), part(at, newest.length));
+    }
+
+    private Leaf part(int from, int to) {
+      return new Leaf(keys.slice(from, to), Arrays.copyOfRange(newest, from, to));
+    }
+
+    @Override
+    @Nullable TreeNode joined(Key separator, TreeNode next) {
+      if (!(next instanceof Leaf right) || newest.length + right.newest.length > WIDTH_MAX) {
+        return null;
+      }
+      VersionedValue[] all = Arrays.copyOf(newest, newest.length + right.newest.length);
+      System.arraycopy(right.newest, 0, all, newest.length, right.newest.length);
+      return new Leaf(keys.followedBy(right.keys), all);
+    }
+  }
+
+  /** An inner node: children in ascending order, and a separator between each two neighbours. */
+  static final class Branch extends TreeNode {
+    private static final int WIDTH_MAX = 64;
+
+    private final SortedKeys separators;
+    private final TreeNode[] children;
+    private final long living;
+
+    private Branch(SortedKeys separators, TreeNode[] children) {
+      this.separators = separators;
+      this.children = children;
+      long count = 0;
+      for (TreeNode child : children) {
+        count += child.living();
+      }
+      living = count;
+    }
+
+    static Branch of(Halves halves) {
+      return new Branch(
+          SortedKeys.NONE.replaced(0, 0, halves.separator()),
+          new TreeNode[] {halves.left(), halves.right()});
+    }
+
+    TreeNode child(int position) {
+      return children[position];
+    }
+
+    /** Returns the position of the child that has the key, if the key exists. */
+    int find(Key key) {
+      int found = separators.find(key);
+      return found >= 0 ? found + 1 : -(found + 1);
+    }
+
+    @Override
+    Branch with(Key key, VersionedValue version) {
+      int position = find(key);
+      TreeNode child = children[position];
+      TreeNode changed = child.with(key, version);
+      return changed == child ? this : with(position, changed);
+    }
+
+    @Override
+    Branch without(Key key, VersionedValue version) {
+      int position = find(key);
+      TreeNode child = children[position];
+      TreeNode changed = child.without(key, version);
+      return changed == child ? this : with(position, changed);
+    }
+
+    /**
+     * Returns a copy with another child, which is split or joined with a neighbour if necessary.
+     */
+    private Branch with(int position, TreeNode child) {
+      if (child.isTooWide()) {
+        Halves halves = child.split(position == children.length - 1);
+        return new Branch(
+            separators.replaced(position, position, halves.separator()),
+            replaced(position, 1, halves.left(), halves.right()));
+      }
+      if (child.isNarrow()) {
+        if (position > 0) {
+          Branch narrower = joined(position - 1, children[position - 1], child);
+          if (narrower != null) {
+            return narrower;
+          }
+        }
+        if (position + 1 < children.length) {
+          Branch narrower = joined(position, child, children[position + 1]);
+          if (narrower != null) {
+            return narrower;
+          }
+        }
+      }
+      TreeNode[] others = children.clone();
+      others[position] = child;
+      return new Branch(separators, others);
+    }
+
+    /** Returns a copy with two neighbours joined, or null if the joined child would be too wide. */
+    private @Nullable Branch joined(int position, TreeNode left, TreeNode right) {
+      TreeNode one = left.joined(separators.get(position), right);
+      return one == null
+          ? null
+          : new Branch(separators.replaced(position, position + 1), replaced(position, 2, one));
+    }
+
+    /** Returns the children with others in place of {@code count} of them. */
+    private TreeNode[] replaced(int position, int count, TreeNode... others) {
+      TreeNode[] nodes = Arrays.copyOf(children, children.length + others.length - count);
+      System.arraycopy(others, 0, nodes, position, others.length);
+      int from = position + count;
+      System.arraycopy(children, from, nodes, position + others.length, children.length - from);
+      return nodes;
+    }
+
+    @Override
+    int width() {
+      return children.length;
+    }
+
+    @Override
+    long living() {
+      return living;
+    }
+
+    @Override
+    boolean isTooWide() {
+      return children.length > WIDTH_MAX;
+    }
+
+    @Override
+    boolean isNarrow() {
+      return children.length < WIDTH_MAX / 4;
+    }
+
+    @Override
+    Halves split(boolean last) {
+      int at = last ? children.length - WIDTH_MAX / 4 : children.length / 2;
+      return new Halves(
+          new Branch(separators.slice(0, at - 1), Arrays.copyOfRange(children, 0, at)),
+          separators.get(at - 1),
+          new Branch(
+              separators.slice(at, separators.size()),
+              Arrays.copyOfRange(children, at, children.length)));
+    }
+
+    @Override
+    @Nullable TreeNode joined(Key separator, TreeNode next) {
+      if (!(next instanceof Branch right) || children.length + right.children.length > WIDTH_MAX) {
+        return null;
+      }
+      TreeNode[] nodes = Arrays.copyOf(children, children.length + right.children.length);
+      System.arraycopy(right.children, 0, nodes, children.length, right.children.length);
+      return new Branch(
+          separators
+              .replaced(separators.size(), separators.size(), separator)
+              .followedBy(right.separators),
+          nodes);
+    }
+  }
+}

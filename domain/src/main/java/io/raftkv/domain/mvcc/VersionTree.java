@@ -1,0 +1,175 @@
+package io.raftkv.domain.mvcc;
+
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A B+ tree from each key to its newest version. Its wide nodes need far fewer memory accesses than
+ * a skip list or a binary tree.
+ *
+ * <p>One thread writes while any number of threads read without locks. When a key is added or
+ * removed, the writer copies the nodes from the leaf up to the root, and publishes the new root
+ * last. So a reader walks through a tree whose structure never changes. A new version of an
+ * existing key replaces the old one in place. A reader may see either version, and both link to the
+ * versions before them.
+ *
+ * <p>Each node knows how many living keys are below it, so keys are counted without a visit. A
+ * tombstone therefore counts as a removal: it leads to a new root, too.
+ *
+ * <p>Source of the path copying: J. R. Driscoll et al., "Making Data Structures Persistent" (1989),
+ * section 2.
+ */
+final class VersionTree {
+  private volatile TreeNode root = TreeNode.Leaf.EMPTY;
+
+  /** A visitor of keys. */
+  @FunctionalInterface
+  interface Visitor {
+    /** Returns whether the scan should continue. */
+    boolean visit(Key key, VersionedValue newest);
+  }
+
+  /** Returns the newest version of the key, or null if the key is not in the tree. */
+  @Nullable VersionedValue get(Key key) {
+    TreeNode node = root;
+    while (node instanceof TreeNode.Branch branch) {
+      node = branch.child(branch.find(key));
+    }
+    TreeNode.Leaf leaf = (TreeNode.Leaf) node;
+    int position = leaf.find(key);
+    return position < 0 ? null : leaf.newest(position);
+  }
+
+  /** Returns the tree as it is now. Later changes do not affect the counts of living keys. */
+  TreeNode root() {
+    return root;
+  }
+
+  /** Returns the number of keys below the node that are in the range and are no tombstones. */
+  static long count(TreeNode node, KeyRange range) {
+    return range.isEmpty()
+        ? 0
+        : node.living()
+            - (range.from() == null ? 0 : below(node, range.from(), !range.fromInclusive()))
+            - (range.to() == null
+                ? 0
+                : node.living() - below(node, range.to(), range.toInclusive()));
+  }
+
+  /** Returns the number of living keys before the bound, or up to it if {@code inclusive}. */
+  private static long below(TreeNode node, Key bound, boolean inclusive) {
+    long count = 0;
+    TreeNode current = node;
+    while (current instanceof TreeNode.Branch branch) {
+      int position = branch.find(bound);
+      for (int i = 0; i < position; i++) {
+        count += branch.child(i).living();
+      }
+      current = branch.child(position);
+    }
+    TreeNode.Leaf leaf = (TreeNode.Leaf) current;
+    int found = leaf.find(bound);
+    int end = found < 0 ? -(found + 1) : inclusive ? found + 1 : found;
+    for (int i = 0; i < end; i++) {
+      count += leaf.newest(i).isTombstone() ? 0 : 1;
+    }
+    return count;
+  }
+
+  /** Makes this the newest version of the key. Writing thread only. */
+  void put(Key key, VersionedValue version) {
+    TreeNode before = root;
+    TreeNode after = before.with(key, version);
+    if (after != before) {
+      root = after.isTooWide() ? TreeNode.Branch.of(after.split(true)) : after;
+    }
+  }
+
+  /** Removes the key if this is its newest version. Writing thread only. */
+  void remove(Key key, VersionedValue version) {
+    TreeNode before = root;
+    TreeNode after = before.without(key, version);
+    if (after != before) {
+      while (after instanceof TreeNode.Branch branch && branch.width() == 1) {
+        after = branch.child(0);
+      }
+      root = after;
+    }
+  }
+
+  /** Passes the keys of the range to the visitor in order, until the visitor returns false. */
+  void scan(KeyRange range, boolean reverse, Visitor visitor) {
+    if (reverse) {
+      var _ =
+          descend(
+              root,
+              range.to(),
+              range.toInclusive(),
+              (key, newest) -> range.reachesDownTo(key) && visitor.visit(key, newest));
+    } else {
+      var _ =
+          ascend(
+              root,
+              range.from(),
+              range.fromInclusive(),
+              (key, newest) -> range.reachesUpTo(key) && visitor.visit(key, newest));
+    }
+  }
+
+  private static boolean ascend(
+      TreeNode node, @Nullable Key from, boolean inclusive, Visitor visitor) {
+    switch (node) {
+      case TreeNode.Leaf leaf -> {
+        int first = from == null ? 0 : leaf.find(from);
+        if (first < 0) {
+          first = -(first + 1);
+        } else if (from != null && !inclusive) {
+          first++;
+        }
+        for (int i = first; i < leaf.width(); i++) {
+          if (!visitor.visit(leaf.key(i), leaf.newest(i))) {
+            return false;
+          }
+        }
+      }
+      case TreeNode.Branch branch -> {
+        int first = from == null ? 0 : branch.find(from);
+        for (int i = first; i < branch.width(); i++) {
+          if (!ascend(branch.child(i), i == first ? from : null, inclusive, visitor)) {
+            return false;
+          }
+        }
+      }
+    }
+    return true;
+  }
+
+  private static boolean descend(
+      TreeNode node, @Nullable Key to, boolean inclusive, Visitor visitor) {
+    switch (node) {
+      case TreeNode.Leaf leaf -> {
+        int last = to == null ? leaf.width() - 1 : leaf.find(to);
+        if (last < 0) {
+          last = -(last + 1) - 1;
+        } else if (to != null && !inclusive) {
+          last--;
+        }
+        for (int i = last; i >= 0; i--) {
+          if (!visitor.visit(leaf.key(i), leaf.newest(i))) {
+            return false;
+          }
+        }
+      }
+      case TreeNode.Branch branch -> {
+        int last = to == null ? branch.width() - 1 : branch.find(to);
+        for (int i = last; i >= 0; i--) {
+          if (!descend(branch.child(i), i == last ? to : null, inclusive, visitor)) {
+            return false;
+          }
+        }
+      }
+    }
+    return true;
+  }
+}

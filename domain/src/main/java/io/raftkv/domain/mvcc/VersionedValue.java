@@ -1,0 +1,190 @@
+package io.raftkv.domain.mvcc;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.shard.TransferredKey;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One version of a key, linked to the version before it. Immutable except for that link, which is
+ * cut to drop history. A reader that already holds an older version can continue to read it.
+ */
+public sealed class VersionedValue {
+  /** The deadline of a key whose lease has ended while the group did not serve the key. */
+  @DomainOnly public static final long LEASE_ENDED_MILLIS = 1;
+
+  private final @Nullable Value value;
+  private final long version;
+  private final long createRevision;
+  private final long modRevision;
+  private final long deadlineMillis;
+
+  // Only the apply thread cuts this link, and readers deliberately race with it. They see either
+  // the older versions or the end of the list; KeySpace.floor() tells them whether versions are
+  // missing. The link is read with acquire and cut with release, so a reader that sees the cut also
+  // sees the floor that was set before. The constructor's plain write is published by the tree.
+  private @Nullable VersionedValue previous;
+
+  private static final VarHandle PREVIOUS = previousHandle();
+
+  private static VarHandle previousHandle() {
+    try {
+      return MethodHandles.lookup()
+          .findVarHandle(VersionedValue.class, "previous", VersionedValue.class);
+    } catch (ReflectiveOperationException e) {
+      throw new ExceptionInInitializerError(e);
+    }
+  }
+
+  VersionedValue(
+      @Nullable Value value,
+      long version,
+      long createRevision,
+      long modRevision,
+      long deadlineMillis,
+      @Nullable VersionedValue previous) {
+    this.value = value;
+    this.version = version;
+    this.createRevision = createRevision;
+    this.modRevision = modRevision;
+    this.deadlineMillis = deadlineMillis;
+    this.previous = previous;
+  }
+
+  /** Creates a version that may be attached to a lease. */
+  @DomainOnly
+  public static VersionedValue of(
+      Value value,
+      long version,
+      long createRevision,
+      long modRevision,
+      long deadlineMillis,
+      long lease,
+      @Nullable VersionedValue previous) {
+    return lease == Command.NO_LEASE
+        ? new VersionedValue(value, version, createRevision, modRevision, deadlineMillis, previous)
+        : new Leased(value, version, createRevision, modRevision, deadlineMillis, lease, previous);
+  }
+
+  /** A version with a lease. All other keys save the eight bytes. */
+  private static final class Leased extends VersionedValue {
+    private final long lease;
+
+    Leased(
+        Value value,
+        long version,
+        long createRevision,
+        long modRevision,
+        long deadlineMillis,
+        long lease,
+        @Nullable VersionedValue previous) {
+      super(value, version, createRevision, modRevision, deadlineMillis, previous);
+      this.lease = lease;
+    }
+
+    @Override
+    public long lease() {
+      return lease;
+    }
+  }
+
+  /**
+   * Creates a version from what another node has sent. It has no version before it.
+   *
+   * @param value null for a tombstone
+   */
+  public static VersionedValue copy(
+      @Nullable Value value,
+      long version,
+      long createRevision,
+      long modRevision,
+      long deadlineMillis,
+      long lease) {
+    return value == null
+        ? tombstone(modRevision, null)
+        : of(value, version, createRevision, modRevision, deadlineMillis, lease, null);
+  }
+
+  @DomainOnly
+  public static VersionedValue tombstone(long revision, @Nullable VersionedValue previous) {
+    return new VersionedValue(null, 0, 0, revision, Command.NO_DEADLINE, previous);
+  }
+
+  /** Returns the value. Fails for a tombstone, which has none. */
+  public Value value() {
+    if (value == null) {
+      throw new IllegalStateException("a deleted key has no value, at revision " + modRevision);
+    }
+    return value;
+  }
+
+  /** Returns whether this version marks the key as deleted. */
+  public boolean isTombstone() {
+    return value == null;
+  }
+
+  /** Returns the number of writes since the key was created; 0 for a tombstone. */
+  public long version() {
+    return version;
+  }
+
+  /** Returns the revision that created the key; 0 for a tombstone. */
+  public long createRevision() {
+    return createRevision;
+  }
+
+  /** Returns the revision that created this version. */
+  public long modRevision() {
+    return modRevision;
+  }
+
+  /** Returns when the key expires, in ms since the epoch, or {@link Command#NO_DEADLINE}. */
+  public long deadlineMillis() {
+    return deadlineMillis;
+  }
+
+  /** Returns whether the key has a deadline. */
+  public boolean hasDeadline() {
+    return deadlineMillis != Command.NO_DEADLINE;
+  }
+
+  /** Returns the lease to which the key is attached, or {@link Command#NO_LEASE}. */
+  public long lease() {
+    return Command.NO_LEASE;
+  }
+
+  /** Returns the newest version at the revision, or null if it never existed or was dropped. */
+  public @Nullable VersionedValue at(long revision) {
+    VersionedValue candidate = this;
+    while (candidate != null && candidate.modRevision > revision) {
+      candidate = candidate.previous();
+    }
+    return candidate;
+  }
+
+  /** Returns the memory of an older version's value, unless this version shares that value. */
+  @SuppressWarnings("ReferenceEquality") // an equal value takes memory of its own
+  long bytesReplacedOf(@Nullable VersionedValue older) {
+    return older == null || older.value == null || older.value == value
+        ? 0
+        : MemoryEstimate.ofValue(older.value.size());
+  }
+
+  @DomainOnly
+  public @Nullable VersionedValue previous() {
+    return (VersionedValue) PREVIOUS.getAcquire(this);
+  }
+
+  void cutHistory() {
+    PREVIOUS.setRelease(this, null);
+  }
+
+  /** Returns this version as it moves to another group. It must not be a tombstone. */
+  public TransferredKey.Content content() {
+    return new TransferredKey.Content(
+        value(), version(), createRevision(), modRevision(), deadlineMillis(), lease());
+  }
+}

@@ -1,0 +1,145 @@
+package io.raftkv.domain.ownership;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.hash.ShardDigest;
+import io.raftkv.domain.hash.StateHash;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.TxnIntent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The claims that transactions over several shards have in one group. The apply thread changes
+ * them; any thread may call the public methods.
+ */
+public final class IntentTable {
+  private static final ShardEntry.PrepareGate UNUSED = new ShardEntry.PrepareGate(0, 0);
+
+  private final StateHash hash;
+  private ShardEntry.PrepareGate gate = UNUSED;
+  private volatile List<TxnIntent> open = List.of();
+
+  /** The open claims, and those whose edits readers cannot see yet. */
+  private volatile List<TxnIntent> forReaders = List.of();
+
+  IntentTable(StateHash hash) {
+    this.hash = hash;
+  }
+
+  /** Returns the claims that are not settled, and the records of committed transactions. */
+  public List<TxnIntent> open() {
+    return open;
+  }
+
+  /** Returns the claim of the transaction; null if it has none here. */
+  public @Nullable TxnIntent find(UUID id) {
+    return open.stream().filter(claim -> claim.id().equals(id)).findFirst().orElse(null);
+  }
+
+  /** Returns whether no reader has to wait. Cheap. */
+  public boolean isQuiet() {
+    return forReaders.isEmpty();
+  }
+
+  /**
+   * Returns the transactions for which a reader of the ranges has to wait, because other groups may
+   * show their writes already.
+   */
+  public List<UUID> pending(List<KeyRange> ranges) {
+    return forReaders.stream()
+        .filter(claim -> ranges.stream().anyMatch(claim::blocks))
+        .map(TxnIntent::id)
+        .toList();
+  }
+
+  /** Lets readers pass the settled claims. Call this method after the view was published. */
+  @DomainOnly
+  public void publish() {
+    forReaders = open;
+  }
+
+  /** Returns whether some key of the range is claimed. */
+  @DomainOnly
+  public boolean block(KeyRange range) {
+    for (TxnIntent claim : open) {
+      if (claim.blocks(range)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether one of the keys is claimed. */
+  public boolean blockAny(Iterable<Key> keys) {
+    if (!open.isEmpty()) {
+      for (Key key : keys) {
+        if (block(KeyRange.of(key))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** Returns whether a transaction that is not over has keys in the range. */
+  @DomainOnly
+  public boolean touch(KeyRange range) {
+    return !touching(range).isEmpty();
+  }
+
+  /** Returns the transactions that are not over, and have keys in the range. */
+  public List<UUID> touching(KeyRange range) {
+    return open.stream()
+        .filter(claim -> !claim.keys().intersect(range).isEmpty())
+        .map(TxnIntent::id)
+        .toList();
+  }
+
+  @DomainOnly
+  public void add(TxnIntent claim) {
+    hash.add(ShardDigest.of(claim));
+    forReaders = Stream.concat(forReaders.stream(), Stream.of(claim)).toList();
+    open = Stream.concat(open.stream(), Stream.of(claim)).toList();
+  }
+
+  @DomainOnly
+  public void remove(TxnIntent claim) {
+    hash.remove(ShardDigest.of(claim));
+    open = open.stream().filter(other -> !other.id().equals(claim.id())).toList();
+  }
+
+  @DomainOnly
+  public ShardEntry.PrepareGate gate() {
+    return gate;
+  }
+
+  @DomainOnly
+  public void pauseUntil(long millis) {
+    replace(new ShardEntry.PrepareGate(gate.granted(), millis));
+  }
+
+  @DomainOnly
+  public void replace(ShardEntry.PrepareGate next) {
+    if (!gate.equals(UNUSED)) {
+      hash.remove(ShardDigest.of(gate));
+    }
+    gate = next;
+    if (!gate.equals(UNUSED)) {
+      hash.add(ShardDigest.of(gate));
+    }
+  }
+
+  /** Returns the entries for a snapshot. */
+  List<ShardEntry> entries() {
+    List<ShardEntry> entries = new ArrayList<>(open);
+    if (!gate.equals(UNUSED)) {
+      entries.add(gate);
+    }
+    return entries;
+  }
+}

@@ -1,0 +1,288 @@
+package io.raftkv.domain.ownership;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.command.Fence;
+import io.raftkv.domain.command.KeyAccess;
+import io.raftkv.domain.hash.ShardDigest;
+import io.raftkv.domain.hash.StateHash;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.shard.ShardMap;
+import io.raftkv.domain.shard.TxnIntent;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that a group serves, and in the first group also the table of shards. The apply thread
+ * changes it; any thread may read it.
+ */
+public final class ShardOwnership {
+  private final StateHash hash;
+  private volatile KeyRanges held = KeyRanges.ALL;
+  private volatile ShardMap map = ShardMap.EMPTY;
+  private final IntentTable claims;
+  private final LeaseShardIndex loans;
+  private final TransferJournal journal = new TransferJournal();
+  private volatile long attempt;
+  private long lastId;
+  private volatile boolean keepsLapsed;
+  private volatile boolean requiresFences;
+
+  @DomainOnly
+  public ShardOwnership(StateHash hash) {
+    this.hash = hash;
+    this.claims = new IntentTable(hash);
+    this.loans = new LeaseShardIndex(hash);
+  }
+
+  /** Returns the keys that the group serves. */
+  public KeyRanges held() {
+    return held;
+  }
+
+  /** Returns the latest attempt to move keys from here or to here. */
+  public long attempt() {
+    return attempt;
+  }
+
+  /** Returns the table of shards, by ascending id. */
+  public List<Shard> shards() {
+    return map.all();
+  }
+
+  /** Returns the table of shards. */
+  public ShardMap map() {
+    return map;
+  }
+
+  /** Returns the claims of transactions over several shards. */
+  public IntentTable claims() {
+    return claims;
+  }
+
+  /** Returns which shards have copies of the leases. */
+  public LeaseShardIndex loans() {
+    return loans;
+  }
+
+  /** Returns whether the group serves all keys, as a store that never had a shard. */
+  public boolean isUndivided() {
+    return attempt == 0 && shards().isEmpty() && held.isAll();
+  }
+
+  /** Returns whether the group serves the key. */
+  public boolean holds(Key key) {
+    KeyRanges now = held;
+    return now.isAll() || now.contains(key);
+  }
+
+  /** Returns whether the group serves all these keys. */
+  public boolean holds(List<KeyRange> ranges) {
+    KeyRanges now = held;
+    return now.isAll() || ranges.stream().allMatch(now::covers);
+  }
+
+  /** Returns whether keys that the group does not serve stay when their lease ends. */
+  public boolean keepsLapsed() {
+    return keepsLapsed;
+  }
+
+  @DomainOnly
+  public void keepLapsed() {
+    if (!keepsLapsed) {
+      keepsLapsed = true;
+      hash.add(ShardDigest.of(new ShardEntry.KeepsExpired()));
+    }
+  }
+
+  /** Returns whether the group refuses a write that has an id and no fence. */
+  public boolean requiresFences() {
+    return requiresFences;
+  }
+
+  @DomainOnly
+  public void requireFences() {
+    if (!requiresFences) {
+      requiresFences = true;
+      hash.add(ShardDigest.of(new ShardEntry.RequiresFences()));
+    }
+  }
+
+  /** Returns whether a write with this fence may have missed a move of the group. */
+  @DomainOnly
+  public boolean hasMovedPast(@Nullable Fence fence) {
+    return fence == null ? requiresFences : attempt >= fence.nextAttempt();
+  }
+
+  /** Returns when ranges came to this group and left it. */
+  public TransferJournal journal() {
+    return journal;
+  }
+
+  /**
+   * Returns whether the group serves all keys that the command can read or change, and none is
+   * claimed.
+   */
+  @DomainOnly
+  public boolean admits(Command command) {
+    return (held.isAll() && claims.open().isEmpty())
+        || KeyAccess.of(command).allMatch(need -> isFree(need.range()));
+  }
+
+  /** Returns whether the group serves the key, and no transaction has claimed it. */
+  public boolean isFree(Key key) {
+    return holds(key) && (claims.open().isEmpty() || !claims.block(KeyRange.of(key)));
+  }
+
+  /** Returns whether the group serves all keys of the range, and none is claimed. */
+  @DomainOnly
+  public boolean isFree(KeyRange range) {
+    return held.covers(range) && !claims.block(range);
+  }
+
+  /** Returns the entries for a snapshot; empty if the group serves all keys and has no shards. */
+  @DomainOnly
+  public List<ShardEntry> entries() {
+    List<ShardEntry> entries = new ArrayList<>();
+    if (isNotable()) {
+      entries.add(new ShardEntry.OwnedRanges(held, attempt));
+    }
+    if (lastId > 0) {
+      entries.add(new ShardEntry.LastId(lastId));
+    }
+    entries.addAll(entries(map));
+    entries.addAll(claims.entries());
+    entries.addAll(loans.entries());
+    if (keepsLapsed) {
+      entries.add(new ShardEntry.KeepsExpired());
+    }
+    if (requiresFences) {
+      entries.add(new ShardEntry.RequiresFences());
+    }
+    return entries;
+  }
+
+  private static List<ShardEntry> entries(ShardMap map) {
+    List<ShardEntry> entries = new ArrayList<>(map.all());
+    entries.addAll(map.together());
+    entries.addAll(map.handovers());
+    return entries;
+  }
+
+  private boolean isNotable() {
+    return attempt > 0 || !held.isAll();
+  }
+
+  /**
+   * Adds an entry from a snapshot.
+   *
+   * @throws IllegalArgumentException if the entry contradicts those added before
+   */
+  @DomainOnly
+  public void load(ShardEntry entry) {
+    switch (entry) {
+      case ShardEntry.OwnedRanges(KeyRanges ranges, long last) -> {
+        check(!isNotable());
+        hold(ranges, last);
+      }
+      case ShardEntry.LastId(long id) -> {
+        check(lastId == 0);
+        lastId(id);
+      }
+      case Shard shard -> {
+        check(shard.id() <= lastId && (shards().isEmpty() || shards().getLast().id() < shard.id()));
+        map = new ShardMap(plus(map.all(), shard), map.together(), map.handovers());
+      }
+      case ShardEntry.NoSplitRange keys ->
+          map = new ShardMap(map.all(), plus(map.together(), keys), map.handovers());
+      case ShardEntry.CompletedTransfer move ->
+          map = new ShardMap(map.all(), map.together(), plus(map.handovers(), move));
+      case ShardEntry.PrepareGate gate -> claims.replace(gate);
+      case ShardEntry.LeaseShard loan -> loans.add(loan);
+      case ShardEntry.KeepsExpired _ -> keepLapsed();
+      case ShardEntry.RequiresFences _ -> requireFences();
+      case TxnIntent claim -> {
+        check(claims.find(claim.id()) == null);
+        claims.add(claim);
+      }
+    }
+  }
+
+  /** Adds the entry to the hash, and returns the list with it. */
+  private <T extends ShardEntry> List<T> plus(List<T> before, T entry) {
+    hash.add(ShardDigest.of(entry));
+    return Stream.concat(before.stream(), Stream.of(entry)).toList();
+  }
+
+  private static void check(boolean fits) {
+    if (!fits) {
+      throw new IllegalArgumentException("an entry about shards contradicts the others");
+    }
+  }
+
+  /** Serves other keys from now on. */
+  @DomainOnly
+  public void hold(KeyRanges ranges, long latestAttempt) {
+    if (isNotable()) {
+      hash.remove(ShardDigest.of(new ShardEntry.OwnedRanges(held, attempt)));
+    }
+    held = ranges;
+    attempt = latestAttempt;
+    if (isNotable()) {
+      hash.add(ShardDigest.of(new ShardEntry.OwnedRanges(held, attempt)));
+    }
+  }
+
+  private void lastId(long id) {
+    if (lastId > 0) {
+      hash.remove(ShardDigest.of(new ShardEntry.LastId(lastId)));
+    }
+    lastId = id;
+    hash.add(ShardDigest.of(new ShardEntry.LastId(id)));
+  }
+
+  /**
+   * Returns whether the attempt is the latest one, and notes it. The group of a new shard begins
+   * without keys. Only the first group has had a table, and so a last id.
+   */
+  @DomainOnly
+  public boolean isLatest(long from) {
+    if (from > attempt) {
+      hold(attempt == 0 && lastId == 0 ? KeyRanges.NONE : held, from);
+    }
+    return from == attempt;
+  }
+
+  /** Returns the id for a new shard. */
+  @DomainOnly
+  public long nextId() {
+    lastId(lastId + 1);
+    return lastId;
+  }
+
+  /** Returns the number of another attempt, which no move has had. */
+  public long nextAttempt() {
+    return 1 + shards().stream().mapToLong(Shard::attempt).reduce(attempt, Math::max);
+  }
+
+  /** Replaces the table. */
+  @DomainOnly
+  public void replace(ShardMap next) {
+    Set<ShardEntry> gone = new HashSet<>(entries(map));
+    for (ShardEntry entry : entries(next)) {
+      if (!gone.remove(entry)) {
+        hash.add(ShardDigest.of(entry));
+      }
+    }
+    gone.forEach(entry -> hash.remove(ShardDigest.of(entry)));
+    map = next;
+  }
+}

@@ -1,0 +1,111 @@
+package io.raftkv.domain.ownership;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.shard.RangeTransfer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Remembers when ranges of keys came to a group and left it, so that watches can follow their keys
+ * from group to group. It is no part of the replicated state: a watch whose node has forgotten its
+ * way begins anew. The apply thread writes, any thread reads.
+ */
+public final class TransferJournal {
+  /** The number of entries to remember. No watch can be resumed before the oldest. */
+  private static final int ENTRIES_MAX = 1_000;
+
+  private volatile Entries entries = new Entries(List.of(), 0, 0);
+
+  /**
+   * The latest entries, the oldest first.
+   *
+   * @param count the number of all entries, with those that were forgotten
+   * @param forgotten the revision of the last entry that was forgotten
+   */
+  private record Entries(List<Entry> latest, long count, long forgotten) {}
+
+  /**
+   * A range that came or left.
+   *
+   * @param revision the revision of the move in this group. No key changes at that revision
+   */
+  public record Entry(RangeTransfer move, KeyRange range, boolean came, long revision) {
+    /** Returns the keys that the group serves after this move, given those before. */
+    public KeyRanges after(KeyRanges held) {
+      return came ? with(held) : held.without(range);
+    }
+
+    /** Returns the keys that the group served before this move, given those after. */
+    public KeyRanges before(KeyRanges held) {
+      return came ? held.without(range) : with(held);
+    }
+
+    private KeyRanges with(KeyRanges held) {
+      return held.or(KeyRanges.of(List.of(range)));
+    }
+
+    private boolean touches(KeyRange other) {
+      return !KeyRanges.of(List.of(range.and(other))).isEmpty();
+    }
+  }
+
+  TransferJournal() {}
+
+  /** Returns the number of entries so far. */
+  public long position() {
+    return entries.count();
+  }
+
+  @DomainOnly
+  public void took(RangeTransfer move, KeyRange range, long revision) {
+    add(move, range, true, revision);
+  }
+
+  @DomainOnly
+  public void released(RangeTransfer move, KeyRange range, long revision) {
+    add(move, range, false, revision + 1); // the group leaves the next revision out
+  }
+
+  private void add(RangeTransfer move, KeyRange range, boolean came, long revision) {
+    Entries before = entries;
+    long position = before.count() + 1;
+    List<Entry> next = new ArrayList<>(before.latest());
+    next.add(new Entry(move, range, came, revision));
+    long forgotten = before.forgotten();
+    if (next.size() > ENTRIES_MAX) {
+      forgotten = next.removeFirst().revision();
+    }
+    entries = new Entries(List.copyOf(next), position, forgotten);
+  }
+
+  /** Returns the entries about keys of the range after this revision, the oldest first. */
+  public List<Entry> after(long revision, KeyRange range) {
+    List<Entry> latest = entries.latest();
+    if (latest.isEmpty() || latest.getLast().revision() <= revision) {
+      return List.of();
+    }
+    return latest.stream()
+        .filter(entry -> entry.revision() > revision && entry.touches(range))
+        .toList();
+  }
+
+  /** Returns the revision of the last entry that was forgotten; 0 if there is none. */
+  public long forgotten() {
+    return entries.forgotten();
+  }
+
+  /**
+   * Returns the keys that the group served at a revision.
+   *
+   * @param held the keys that the group served at any later moment before this call
+   */
+  public KeyRanges heldAt(long revision, KeyRanges held) {
+    KeyRanges then = held;
+    for (Entry entry : after(revision, KeyRange.ALL).reversed()) {
+      then = entry.before(then);
+    }
+    return then;
+  }
+}

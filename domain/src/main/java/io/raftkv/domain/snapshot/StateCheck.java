@@ -1,0 +1,136 @@
+package io.raftkv.domain.snapshot;
+
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.command.Command;
+import io.raftkv.domain.dedup.ClientSession;
+import io.raftkv.domain.dedup.ClientTable;
+import io.raftkv.domain.dedup.RequestLimits;
+import io.raftkv.domain.hash.StateDigest;
+import io.raftkv.domain.hash.StateHash;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.lease.LeaseTable;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.ownership.ShardOwnership;
+import io.raftkv.domain.shard.ShardEntry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes the same checks as a {@link StateLoader}, but keeps no keys. So a state of any size can be
+ * checked in little memory. Not thread-safe.
+ */
+public final class StateCheck implements StateSink {
+  final StateHash hash = new StateHash();
+  final AuthState directory = new AuthState(hash);
+  final ClientTable requests;
+  final LeaseTable leases = new LeaseTable();
+  final ShardOwnership territory = new ShardOwnership(hash);
+  private long keys;
+  private long compacted = Command.Compact.NEVER;
+  private @Nullable Key last;
+
+  /** Creates a check to which nothing has been added. */
+  public StateCheck() {
+    this(RequestLimits.STANDARD);
+  }
+
+  StateCheck(RequestLimits limits) {
+    requests = new ClientTable(limits, hash);
+  }
+
+  @Override
+  public void add(Lease lease) {
+    if (keys > 0 || leases.get(lease.id()) != null) {
+      throw new IllegalArgumentException("a lease was added twice, or behind the keys");
+    }
+    addAtAnyTime(lease);
+  }
+
+  /** Adds a new lease, even after keys. The hash does not depend on the order. */
+  void addAtAnyTime(Lease lease) {
+    hash.add(leases.add(lease));
+  }
+
+  @Override
+  public void compactedTo(long revision) {
+    if (compacted != Command.Compact.NEVER || revision < 0) {
+      throw new IllegalArgumentException("an impossible compaction");
+    }
+    hash.replaceFloor(compacted, revision);
+    compacted = revision;
+  }
+
+  long compacted() {
+    return compacted;
+  }
+
+  @Override
+  public void add(
+      Key key,
+      Value value,
+      long version,
+      long createRevision,
+      long modRevision,
+      long deadlineMillis,
+      long lease) {
+    var _ = checked(key, value, version, createRevision, modRevision, deadlineMillis, lease);
+  }
+
+  @Override
+  public void add(AuthEntry entry) {
+    directory.load(entry);
+  }
+
+  @Override
+  public void add(ClientSession client) {
+    requests.load(client);
+  }
+
+  @Override
+  public void add(ShardEntry entry) {
+    territory.load(entry);
+  }
+
+  /** Returns the users and API keys that have been added so far. */
+  public AuthState directory() {
+    return directory;
+  }
+
+  /** Checks and counts the key, and returns the version that a state stores for it. */
+  VersionedValue checked(
+      Key key,
+      Value value,
+      long version,
+      long createRevision,
+      long modRevision,
+      long deadlineMillis,
+      long lease) {
+    if (last != null && last.compareTo(key) >= 0) {
+      throw new IllegalArgumentException("keys out of order");
+    }
+    if (version < 1 || createRevision < 1 || modRevision < createRevision || deadlineMillis < 0) {
+      throw new IllegalArgumentException("impossible version, revision or deadline");
+    }
+    if (lease != Command.NO_LEASE && leases.get(lease) == null) {
+      throw new IllegalArgumentException("a key with an unknown lease");
+    }
+    VersionedValue versioned =
+        VersionedValue.of(value, version, createRevision, modRevision, deadlineMillis, lease, null);
+    hash.add(key, versioned);
+    keys++;
+    last = key;
+    return versioned;
+  }
+
+  @Override
+  public long keys() {
+    return keys;
+  }
+
+  @Override
+  public StateDigest hash() {
+    return hash.current();
+  }
+}

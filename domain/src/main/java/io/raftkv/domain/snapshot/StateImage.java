@@ -1,0 +1,153 @@
+package io.raftkv.domain.snapshot;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.dedup.ClientSession;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.KeyRange;
+import io.raftkv.domain.key.KeyRanges;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.mvcc.KeyEntry;
+import io.raftkv.domain.mvcc.KeySpace;
+import io.raftkv.domain.mvcc.OwnedKeys;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.shard.ShardEntry;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * The whole state at one view, which stays readable while writes continue.
+ *
+ * <p>The history since that view is kept until the image is closed, so close it soon. If this takes
+ * more memory than {@link Retention#imageBytes}, the image {@linkplain #isVoid becomes void}. An
+ * image is created on the apply thread, read by any one thread and closed by any.
+ */
+public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image {
+  private final KeySpace keySpace;
+  private final AppliedState view;
+  private final List<Lease> leases;
+  private final long compacted;
+  private final int longestKeyBytes;
+  private final List<AuthEntry> directory;
+  private final List<ClientSession> clients;
+  private final List<ShardEntry> shards;
+  private volatile boolean spoiled;
+  private volatile boolean onlyHeld;
+
+  @DomainOnly
+  public StateImage(
+      KeySpace keySpace,
+      AppliedState view,
+      List<Lease> leases,
+      long compacted,
+      List<AuthEntry> directory,
+      List<ClientSession> clients,
+      List<ShardEntry> shards) {
+    this.keySpace = keySpace;
+    this.view = view;
+    this.leases = leases;
+    this.compacted = compacted;
+    this.longestKeyBytes = keySpace.longestKeyBytes();
+    this.directory = directory;
+    this.clients = clients;
+    this.shards = shards;
+    keySpace.retain(this);
+  }
+
+  @Override
+  public AppliedState view() {
+    return view;
+  }
+
+  @Override
+  public long compacted() {
+    return compacted;
+  }
+
+  @Override
+  public int longestKeyBytes() {
+    return longestKeyBytes;
+  }
+
+  @Override
+  public boolean isVoid() {
+    return spoiled || !keySpace.holds(view.revision());
+  }
+
+  /**
+   * Says that only the {@linkplain #held held} keys will be read. The image then stays good while
+   * other keys arrive, and while the group gives keys away.
+   */
+  public StateImage forHeldKeys() {
+    onlyHeld = true;
+    return this;
+  }
+
+  @Override
+  @DomainOnly
+  public boolean spoil(Key key, VersionedValue next) {
+    boolean keepsPast = next.previous() != null && next.modRevision() > view.revision();
+    if (!onlyHeld || (!keepsPast && held().contains(key))) {
+      spoiled = true;
+    }
+    return spoiled;
+  }
+
+  /** Returns whether the image is void because keys moved to this group or from it. */
+  public boolean isSpoiled() {
+    return spoiled;
+  }
+
+  @Override
+  public List<ShardEntry> shards() {
+    return shards;
+  }
+
+  @Override
+  public List<Lease> leases() {
+    return leases;
+  }
+
+  @Override
+  public void scan(Predicate<KeyEntry> visitor) {
+    scan(KeyRange.ALL, visitor);
+  }
+
+  @Override
+  public KeyRanges held() {
+    for (ShardEntry entry : shards) {
+      if (entry instanceof ShardEntry.OwnedRanges(KeyRanges held, long _)) {
+        return held;
+      }
+    }
+    return KeyRanges.ALL;
+  }
+
+  @Override
+  public long revision() {
+    return view.revision();
+  }
+
+  @Override
+  public void scan(KeyRange range, Predicate<KeyEntry> visitor) {
+    keySpace.scan(range, view.revision(), false, visitor);
+  }
+
+  @Override
+  public List<AuthEntry> directory() {
+    return directory;
+  }
+
+  @Override
+  public List<ClientSession> clients() {
+    return clients;
+  }
+
+  /** Releases the history. Closing an image again has no effect. */
+  @Override
+  public void close() {
+    keySpace.release(this);
+  }
+}

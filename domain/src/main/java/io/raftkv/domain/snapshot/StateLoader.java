@@ -1,0 +1,118 @@
+package io.raftkv.domain.snapshot;
+
+import io.raftkv.domain.DomainOnly;
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.access.AuthState;
+import io.raftkv.domain.dedup.ClientSession;
+import io.raftkv.domain.dedup.ClientTable;
+import io.raftkv.domain.dedup.RequestLimits;
+import io.raftkv.domain.hash.StateDigest;
+import io.raftkv.domain.hash.StateHash;
+import io.raftkv.domain.key.Key;
+import io.raftkv.domain.key.Value;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.lease.LeaseTable;
+import io.raftkv.domain.mvcc.DeadlineIndex;
+import io.raftkv.domain.mvcc.KeySpace;
+import io.raftkv.domain.mvcc.MemoryEstimate;
+import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.domain.ownership.ShardOwnership;
+import io.raftkv.domain.shard.ShardEntry;
+import io.raftkv.domain.state.StateMachine;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+
+/** Builds a state from a snapshot, unseen until {@link StateMachine#install}. Not thread-safe. */
+public final class StateLoader implements StateSink {
+  @DomainOnly public final KeySpace keySpace;
+  @DomainOnly public final DeadlineIndex deadlines = new DeadlineIndex();
+  private final StateCheck check;
+  @DomainOnly public final StateHash hash;
+  @DomainOnly public final AuthState directory;
+  @DomainOnly public final ClientTable requests;
+  @DomainOnly public final LeaseTable leases;
+  @DomainOnly public final ShardOwnership territory;
+  private long bytes;
+  private IntConsumer onKey = _ -> {};
+
+  @DomainOnly
+  public StateLoader(Supplier<Retention> retention, RequestLimits limits) {
+    keySpace = new KeySpace(retention);
+    check = new StateCheck(limits);
+    hash = check.hash;
+    directory = check.directory;
+    requests = check.requests;
+    leases = check.leases;
+    territory = check.territory;
+  }
+
+  /** Sets who learns the bytes of each key with its value, before the key is added. */
+  public void onKey(IntConsumer listener) {
+    onKey = listener;
+  }
+
+  @Override
+  public void add(Lease lease) {
+    check.add(lease);
+  }
+
+  @Override
+  public void compactedTo(long revision) {
+    check.compactedTo(revision);
+  }
+
+  @DomainOnly
+  public long compacted() {
+    return check.compacted();
+  }
+
+  @Override
+  public void add(
+      Key key,
+      Value value,
+      long version,
+      long createRevision,
+      long modRevision,
+      long deadlineMillis,
+      long lease) {
+    onKey.accept(key.size() + value.size());
+    VersionedValue versioned =
+        check.checked(key, value, version, createRevision, modRevision, deadlineMillis, lease);
+    keySpace.add(key, versioned);
+    deadlines.add(key, versioned);
+    leases.attach(key, versioned);
+    bytes += MemoryEstimate.of(key, versioned);
+  }
+
+  @Override
+  public void add(AuthEntry entry) {
+    check.add(entry);
+  }
+
+  @Override
+  public void add(ClientSession client) {
+    check.add(client);
+  }
+
+  @Override
+  public void add(ShardEntry entry) {
+    check.add(entry);
+  }
+
+  /** Returns the {@link MemoryEstimate} of the keys. */
+  @DomainOnly
+  public long bytes() {
+    return bytes;
+  }
+
+  @Override
+  public long keys() {
+    return check.keys();
+  }
+
+  @Override
+  public StateDigest hash() {
+    return check.hash();
+  }
+}

@@ -1,0 +1,43 @@
+package io.raftkv.domain.snapshot;
+
+import io.raftkv.domain.access.AuthEntry;
+import io.raftkv.domain.dedup.ClientSession;
+import io.raftkv.domain.hash.AppliedState;
+import io.raftkv.domain.lease.Lease;
+import io.raftkv.domain.ownership.SnapshotShards;
+import io.raftkv.domain.shard.Shard;
+import io.raftkv.domain.shard.ShardEntry;
+import java.util.List;
+
+/** Everything of a state but its keys. {@link StateSource} describes the parts. */
+public record StateMetadata(
+    AppliedState view,
+    long compacted,
+    List<ShardEntry> shards,
+    List<Lease> leases,
+    List<AuthEntry> directory,
+    List<ClientSession> clients) {
+  /** Copies the lists. */
+  public StateMetadata {
+    shards = List.copyOf(shards);
+    leases = List.copyOf(leases);
+    directory = List.copyOf(directory);
+    clients = List.copyOf(clients);
+  }
+
+  /** Returns the frame for a backup of all groups, given the state of the first one. */
+  public static StateMetadata forBackup(StateSource first) {
+    return new StateMetadata(
+        first.view(),
+        first.compacted(),
+        SnapshotShards.of(first.shards()).tableAtRest(Shard::replicas),
+        first.leases(),
+        first.directory(),
+        first.clients());
+  }
+
+  /** Returns the same frame with other entries about shards. */
+  public StateMetadata with(List<? extends ShardEntry> entries) {
+    return new StateMetadata(view, compacted, List.copyOf(entries), leases, directory, clients);
+  }
+}

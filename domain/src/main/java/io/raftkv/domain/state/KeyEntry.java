@@ -1,6 +1,0 @@
-package io.raftkv.domain.state;
-
-import io.raftkv.domain.key.Key;
-
-/** A key and its version at the revision of a scan. */
-public record KeyEntry(Key key, VersionedValue versioned) {}
