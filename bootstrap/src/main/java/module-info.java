@@ -29,4 +29,6 @@ module io.raftkv.bootstrap {
 
   exports io.raftkv.bootstrap.inprocess to
       io.raftkv.embedded;
+  exports io.raftkv.bootstrap.time to
+      io.raftkv.benchmarks;
 }

@@ -15,5 +15,6 @@ module io.raftkv.testkit {
   exports io.raftkv.testkit.access;
   exports io.raftkv.testkit.backup;
   exports io.raftkv.testkit.keys;
+  exports io.raftkv.testkit.time;
   exports io.raftkv.testkit.tls;
 }

@@ -1,5 +1,6 @@
 package io.raftkv.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -11,11 +12,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.library.GeneralCodingRules;
 import io.raftkv.domain.DomainOnly;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** The rules for dependencies between packages, and a few rules for classes. */
@@ -25,6 +28,29 @@ final class WallsTest {
   private static final List<String> ADAPTERS =
       List.of("storage", "backup", "keys", "http", "raft", "grpc");
   private static final JavaClasses CLASSES = House.imported();
+
+  /** The beginnings of the full names of the JDK's members that read a clock, wait, or draw. */
+  private static final Pattern AMBIENT =
+      Pattern.compile(
+          String.join(
+              "|",
+              "java.lang.System.(nanoTime|currentTimeMillis)",
+              "java.time.\\w+.(now\\(|system)",
+              "java.lang.Thread.(sleep|join\\(\\w)",
+              "java.lang.Object.wait\\(long",
+              "java.util.Timer",
+              "java.util.concurrent.(ForkJoinPool|locks.LockSupport|TimeUnit.(sleep|timed))",
+              "java.util.concurrent.\\w+.(delayedExecutor|orTimeout|completeOnTimeout)",
+              "java.util.concurrent.[\\w.]+.(get|poll|offer|await|try)\\w*\\(.*TimeUnit",
+              "java.util.concurrent.locks.Condition.await(Nanos|Until)",
+              "java.[\\w.]+.parallel(Stream)?\\(",
+              "java.lang.(Strict)?Math.random",
+              "java.util.UUID.randomUUID",
+              "java.util.Collections.shuffle\\(java.util.List\\)",
+              "java.util.(Splittable)?Random.<init>\\(\\)",
+              "java.util.random.RandomGenerator.(getDefault|of)",
+              "java.util.concurrent.ThreadLocalRandom",
+              "java.security.SecureRandom"));
 
   @Test
   void importsTheClassesThatTheRulesCheck() {
@@ -68,6 +94,28 @@ final class WallsTest {
         .onlyDependOnClassesThat(
             resideInAnyPackage(APPLICATION, DOMAIN, "java..", "javax..", "org.jspecify.."))
         .check(CLASSES);
+  }
+
+  /** A simulation can replace only what comes through a port. */
+  @Test
+  void theApplicationGetsTimeAndRandomNumbersThroughPorts() {
+    noClasses()
+        .that()
+        .resideInAPackage(APPLICATION)
+        .should()
+        .accessTargetWhere(
+            describe(
+                "a clock, timer, pool or source of random numbers of the JDK",
+                access -> isAmbient(access.getTarget())))
+        .check(CLASSES);
+  }
+
+  private static boolean isAmbient(AccessTarget target) {
+    String name = target.getFullName();
+    boolean usesCommonPool =
+        name.matches("java.util.concurrent.Complet\\w+\\.\\w+Async\\(.*")
+            && !name.endsWith("Executor)");
+    return usesCommonPool || AMBIENT.matcher(name).lookingAt();
   }
 
   @Test

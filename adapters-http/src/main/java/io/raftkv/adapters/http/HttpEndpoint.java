@@ -12,6 +12,7 @@ import io.raftkv.application.syntax.RequestIds;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 
 /** The HTTP server of a node. Thread-safe. */
 public final class HttpEndpoint {
@@ -32,7 +33,7 @@ public final class HttpEndpoint {
   public static HttpEndpoint start(
       HttpOptions options, UseCases useCases, MetricsExposition metrics, HttpObserver observer)
       throws IOException {
-    RequestIds ids = new RequestIds();
+    RequestIds ids = new RequestIds(ThreadLocalRandom.current());
     RequestLog log = new RequestLog(observer, useCases.slow());
     SecurityHeaders headers = new SecurityHeaders(options.edge().strictTransport());
     Dispatcher dispatcher =

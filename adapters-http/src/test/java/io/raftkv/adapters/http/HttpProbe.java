@@ -25,9 +25,11 @@ import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.syntax.RequestIds;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
+import io.raftkv.testkit.time.RealTime;
 import io.undertow.util.Methods;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /** An endpoint whose only route, {@code GET /}, passes each call to the test. */
@@ -61,13 +63,13 @@ public final class HttpProbe implements AutoCloseable {
                   shown.accept(call);
                   call.empty(204);
                 });
-    RequestIds ids = new RequestIds();
+    RequestIds ids = new RequestIds(ThreadLocalRandom.current());
     SecurityHeaders headers = new SecurityHeaders(false);
     Dispatcher dispatcher =
         new Dispatcher(
             new Routes().add(route),
-            new AdmissionControl(new UnusedAccess(), RateLimiter.NONE),
-            new ResponseBudget(1 << 20, 1 << 20),
+            new AdmissionControl(new UnusedAccess(), RateLimiter.NONE, RealTime.SCHEDULER),
+            new ResponseBudget(1 << 20, 1 << 20, RealTime.SCHEDULER),
             new ByteBudget(4096),
             options,
             ids,

@@ -30,6 +30,7 @@ import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.ScriptedShards;
 import io.raftkv.testkit.TestStore;
 import io.raftkv.testkit.access.AccessUseCases;
+import io.raftkv.testkit.time.RealTime;
 import io.raftkv.testkit.tls.CertificateSpec;
 import io.raftkv.testkit.tls.TestCa;
 import java.io.IOException;
@@ -75,7 +76,8 @@ public final class ServedStore implements AutoCloseable {
           8 << 20,
           Duration.ofMillis(200),
           System::nanoTime,
-          CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS));
+          CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS),
+          RealTime.SCHEDULER);
   public final HttpOptions options;
   public final HttpEndpoint endpoint;
   public final Queue<String> observed = new ConcurrentLinkedQueue<>();
@@ -195,7 +197,7 @@ public final class ServedStore implements AutoCloseable {
             setup.etcdBytesMax);
     served =
         new UseCases(
-            new AdmissionControl(useCases.access(), setup.limiter),
+            new AdmissionControl(useCases.access(), setup.limiter, RealTime.SCHEDULER),
             useCases.sessions(),
             useCases.accounts(),
             useCases.roles(),

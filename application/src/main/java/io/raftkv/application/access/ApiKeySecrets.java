@@ -5,8 +5,8 @@ import io.raftkv.domain.access.KeyDigest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.random.RandomGenerator;
 
 /** Creates and hashes the texts of API keys. The creator of a key sees its text only once. */
 public final class ApiKeySecrets {
@@ -15,7 +15,7 @@ public final class ApiKeySecrets {
   private ApiKeySecrets() {}
 
   /** Returns a new text that nobody can guess. */
-  public static String fresh(SecureRandom random) {
+  public static String fresh(RandomGenerator random) {
     byte[] bytes = new byte[RANDOM_BYTES];
     random.nextBytes(bytes);
     return Credentials.API_KEY_START

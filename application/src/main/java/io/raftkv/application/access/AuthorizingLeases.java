@@ -78,7 +78,7 @@ final class AuthorizingLeases implements Leases {
   }
 
   private LeaseAccess reach() {
-    return new LeaseAccess(leases, caller, access.tenants());
+    return new LeaseAccess(leases, caller, access.tenants(), access.random());
   }
 
   private static <T> CompletableFuture<LeaseReply<T>> unless(

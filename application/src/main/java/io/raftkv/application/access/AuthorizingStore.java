@@ -200,7 +200,7 @@ final class AuthorizingStore implements KeyValueStore {
 
   private <R> CompletableFuture<R> withLeases(
       KvRequest.Write<R> write, Function<MissingLeases, CompletableFuture<R>> send) {
-    return new LeaseAccess(store.leases(), caller, access.tenants())
+    return new LeaseAccess(store.leases(), caller, access.tenants(), access.random())
         .attach(write.leases(), send, write::failed);
   }
 

@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leases the leases with all keys
  */
-record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants) {
+record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants, RandomGenerator random) {
   private static final WriteReply NOT_FOUND = new WriteReply.Applied(new Outcome.LeaseNotFound());
 
   /** Returns whether the caller is kept from no lease, given the keys that it is allowed. */
@@ -122,7 +123,7 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants) {
       Function<MissingLeases, CompletableFuture<T>> write,
       Function<WriteReply, T> failed) {
     if (reachesAll(caller.rights().writable())) {
-      return write.apply(new MissingLeases(Set.of()));
+      return write.apply(new MissingLeases(Set.of(), random));
     }
     Set<Long> missing = new HashSet<>(); // each question follows the answer to the one before
     CompletableFuture<@Nullable WriteReply> obstacle = CompletableFuture.completedFuture(null);
@@ -138,7 +139,7 @@ record LeaseAccess(Leases leases, Caller caller, TenantQuotas tenants) {
     return obstacle.thenCompose(
         found ->
             found == null
-                ? write.apply(new MissingLeases(missing))
+                ? write.apply(new MissingLeases(missing, random))
                 : CompletableFuture.completedFuture(failed.apply(found)));
   }
 }

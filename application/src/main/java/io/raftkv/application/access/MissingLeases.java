@@ -6,16 +6,16 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.TxnTree;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
 /**
  * The leases that a write names, but that do not exist for its caller. The write gets a random id
  * in their place. So it cannot reach the lease of another root, even one that is granted under the
  * same id while the write is under way.
  */
-record MissingLeases(Set<Long> ids) {
+record MissingLeases(Set<Long> ids, RandomGenerator random) {
   private long replaced(long id) {
-    return ids.contains(id) ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : id;
+    return ids.contains(id) ? random.nextLong(1, Long.MAX_VALUE) : id;
   }
 
   Command.Put replacedIn(Command.Put put) {

@@ -9,6 +9,7 @@ import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.watch.Watches;
 import io.raftkv.application.lock.KeyLocks;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Decision;
@@ -18,13 +19,15 @@ import io.raftkv.domain.access.Role;
 public final class NoAuth implements AccessControl {
   private final StoreProvider stores;
   private final Watches watches;
+  private final Scheduler scheduler;
   private final Auditor audit;
 
   /**
    * Creates access control that lets every caller use the stores. The audit log records changes of
    * the cluster and copies of the state.
    */
-  public NoAuth(StoreProvider stores, Watches watches, AuditLog audit) {
+  public NoAuth(StoreProvider stores, Watches watches, AuditLog audit, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.stores = stores;
     this.watches = watches;
     this.audit = new Auditor(audit);
@@ -75,6 +78,6 @@ public final class NoAuth implements AccessControl {
 
   @Override
   public Locks locks(Caller caller) {
-    return new KeyLocks(store(caller), watches);
+    return new KeyLocks(store(caller), watches, scheduler);
   }
 }

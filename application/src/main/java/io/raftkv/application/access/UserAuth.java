@@ -14,6 +14,7 @@ import io.raftkv.application.api.watch.Watches;
 import io.raftkv.application.lock.KeyLocks;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.namespace.Namespace;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.auth.AuditEvent.Verdict;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.application.port.auth.AuthObserver;
@@ -39,6 +40,7 @@ import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Identifies and judges callers by the directory that this node has applied. Callers need
@@ -61,6 +63,7 @@ public final class UserAuth implements AccessControl {
   private final Auditor audit;
   private final AuthObserver observer;
   private final InstantSource clock;
+  private final Environment environment;
 
   /**
    * Creates access control.
@@ -82,11 +85,11 @@ public final class UserAuth implements AccessControl {
       PermittedWatches hub,
       AuditLog audit,
       AuthObserver observer,
-      InstantSource clock) {
+      Environment environment) {
     this.always = always;
     this.directory = directory;
-    this.callers = new CallerRevalidator(directory, clock);
-    this.judge = new Authenticator(directory, tokens, clock);
+    this.callers = new CallerRevalidator(directory, environment.clock());
+    this.judge = new Authenticator(directory, tokens, environment.clock());
     this.keyUse = keyUse;
     this.stores = stores;
     this.tenants = tenants;
@@ -94,7 +97,12 @@ public final class UserAuth implements AccessControl {
     this.hub = hub;
     this.audit = new Auditor(audit);
     this.observer = observer;
-    this.clock = clock;
+    this.clock = environment.clock();
+    this.environment = environment;
+  }
+
+  RandomGenerator random() {
+    return environment.random();
   }
 
   TenantQuotas tenants() {
@@ -375,7 +383,8 @@ public final class UserAuth implements AccessControl {
 
   @Override
   public Locks locks(Caller caller) {
-    return new AuthorizingLocks(new KeyLocks(store(caller), watches(caller)), caller, this);
+    return new AuthorizingLocks(
+        new KeyLocks(store(caller), watches(caller), environment.scheduler()), caller, this);
   }
 
   /** Returns the judge of callers who were admitted earlier. */

@@ -7,6 +7,7 @@ import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Accounts;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.auth.Passwords;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AccessPolicy;
@@ -21,7 +22,6 @@ import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.Key;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -41,8 +41,8 @@ public final class AccountService implements Accounts {
   private final ApiKeyUsage keyUse;
   private final TenantQuotas tenants;
   private final InstantSource clock;
+  private final Environment environment;
   private final boolean anyPassword;
-  private final SecureRandom random = new SecureRandom();
 
   /** Creates the service over the directory. */
   public AccountService(
@@ -50,8 +50,8 @@ public final class AccountService implements Accounts {
       Passwords passwords,
       ApiKeyUsage keyUse,
       TenantQuotas tenants,
-      InstantSource clock) {
-    this(directory, passwords, keyUse, tenants, clock, false);
+      Environment environment) {
+    this(directory, passwords, keyUse, tenants, environment, false);
   }
 
   private AccountService(
@@ -59,19 +59,20 @@ public final class AccountService implements Accounts {
       Passwords passwords,
       ApiKeyUsage keyUse,
       TenantQuotas tenants,
-      InstantSource clock,
+      Environment environment,
       boolean anyPassword) {
     this.directory = directory;
     this.passwords = passwords;
     this.keyUse = keyUse;
     this.tenants = tenants;
-    this.clock = clock;
+    this.clock = environment.clock();
+    this.environment = environment;
     this.anyPassword = anyPassword;
   }
 
   @Override
   public Accounts withAnyPassword() {
-    return new AccountService(directory, passwords, keyUse, tenants, clock, true);
+    return new AccountService(directory, passwords, keyUse, tenants, environment, true);
   }
 
   /** Returns why the password is not allowed, or null if it is. */
@@ -139,7 +140,7 @@ public final class AccountService implements Accounts {
                   long now = clock.millis();
                   User user =
                       new User(
-                          UUID.randomUUID(),
+                          environment.newId(),
                           wanted.name(),
                           hash,
                           wanted.role(),
@@ -300,12 +301,13 @@ public final class AccountService implements Accounts {
     if (invalid != null) {
       return CompletableFuture.completedFuture(invalid);
     }
-    String text = wanted.text() == null ? ApiKeySecrets.fresh(random) : wanted.text();
+    String text =
+        wanted.text() == null ? ApiKeySecrets.fresh(environment.secureRandom()) : wanted.text();
     long now = clock.millis();
     Duration timeToLive = wanted.timeToLive();
     ApiKey key =
         new ApiKey(
-            UUID.randomUUID(),
+            environment.newId(),
             ApiKeySecrets.digest(text),
             caller.principal().userId(),
             wanted.name(),

@@ -5,6 +5,7 @@ import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.auth.Passwords;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.ApiKey;
@@ -17,7 +18,6 @@ import io.raftkv.domain.command.Outcome;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -45,6 +45,7 @@ public final class AdminBootstrap {
   private final Secrets secrets;
   private final BooleanSupplier leads;
   private final InstantSource clock;
+  private final Environment environment;
   private CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
   private volatile boolean reset;
   private @Nullable Instant missingSince;
@@ -77,14 +78,15 @@ public final class AdminBootstrap {
       Passwords passwords,
       Secrets secrets,
       BooleanSupplier leads,
-      InstantSource clock) {
+      Environment environment) {
     this.directory = directory;
     this.readGate = readGate;
     this.groupCommit = groupCommit;
     this.passwords = passwords;
     this.secrets = secrets;
     this.leads = leads;
-    this.clock = clock;
+    this.clock = environment.clock();
+    this.environment = environment;
   }
 
   /**
@@ -161,7 +163,7 @@ public final class AdminBootstrap {
     long now = clock.millis();
     User admin =
         new User(
-            UUID.randomUUID(), ADMIN, hash, Role.ADMIN, Scope.ALL, false, byDefault, 0, now, now);
+            environment.newId(), ADMIN, hash, Role.ADMIN, Scope.ALL, false, byDefault, 0, now, now);
     AccessChange change =
         secrets.reset() && directory.get().hasAdmin()
             ? new AccessChange.ResetAdmin(admin)
@@ -181,7 +183,7 @@ public final class AdminBootstrap {
     return text == null
         ? null
         : new ApiKey(
-            UUID.randomUUID(),
+            environment.newId(),
             ApiKeySecrets.digest(text),
             admin.id(),
             "auth.admin_key",

@@ -3,6 +3,7 @@ package io.raftkv.application.account;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Roles;
+import io.raftkv.application.port.Environment;
 import io.raftkv.domain.access.AccessChange;
 import io.raftkv.domain.access.AccessRefusal;
 import io.raftkv.domain.access.Action;
@@ -13,13 +14,13 @@ import io.raftkv.domain.access.NamedRole;
 import io.raftkv.domain.access.Permission;
 import io.raftkv.domain.access.User;
 import io.raftkv.domain.key.KeyRange;
-import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Base64;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Manages named roles and the demand for credentials in the replicated directory. */
@@ -28,12 +29,13 @@ public final class RoleService implements Roles {
 
   private final AuthStore directory;
   private final InstantSource clock;
-  private final SecureRandom random = new SecureRandom();
+  private final RandomGenerator random;
 
   /** Creates the service over the directory. */
-  public RoleService(AuthStore directory, InstantSource clock) {
+  public RoleService(AuthStore directory, Environment environment) {
     this.directory = directory;
-    this.clock = clock;
+    this.clock = environment.clock();
+    this.random = environment.secureRandom();
   }
 
   @Override

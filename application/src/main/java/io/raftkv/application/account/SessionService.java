@@ -5,6 +5,7 @@ import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.api.auth.Sessions;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.auth.AttemptLimiter;
 import io.raftkv.application.port.auth.AuditEvent.Verdict;
 import io.raftkv.application.port.auth.AuthObserver;
@@ -19,7 +20,6 @@ import io.raftkv.domain.access.RevokedToken;
 import io.raftkv.domain.access.User;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +36,7 @@ public final class SessionService implements Sessions {
   private final AuthObserver observer;
   private final Duration tokenLife;
   private final InstantSource clock;
+  private final Environment environment;
 
   /**
    * Creates the use cases over the directory.
@@ -49,14 +50,15 @@ public final class SessionService implements Sessions {
       AttemptLimiter limiter,
       AuthObserver observer,
       Duration tokenLife,
-      InstantSource clock) {
+      Environment environment) {
     this.directory = directory;
     this.passwords = passwords;
     this.tokens = tokens;
     this.limiter = limiter;
     this.observer = observer;
     this.tokenLife = tokenLife;
-    this.clock = clock;
+    this.clock = environment.clock();
+    this.environment = environment;
   }
 
   @Override
@@ -149,7 +151,7 @@ public final class SessionService implements Sessions {
     String token =
         tokens.issue(
             new Tokens.Claims(
-                UUID.randomUUID(), user.id(), user.name(), user.role(), epoch, issued, expires));
+                environment.newId(), user.id(), user.name(), user.role(), epoch, issued, expires));
     return new Session(token, expires, user);
   }
 

@@ -103,7 +103,7 @@ public sealed interface Admission {
 
     /** Returns the filter for the figures about the store and the cluster. */
     public StatusFilter figures() {
-      return new StatusFilter(tenancy(), entrance.access());
+      return new StatusFilter(tenancy(), entrance.access(), entrance.scheduler());
     }
 
     /**

@@ -6,6 +6,7 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.api.auth.AuthReply;
 import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
@@ -32,17 +33,19 @@ public final class AdmissionControl {
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   private final AccessControl access;
+  private final Scheduler scheduler;
   private final RateLimiter limiter;
 
   /** Creates the entrance of a node. */
-  public AdmissionControl(AccessControl access, RateLimiter limiter) {
+  public AdmissionControl(AccessControl access, RateLimiter limiter, Scheduler scheduler) {
     this.access = access;
+    this.scheduler = scheduler;
     this.limiter = limiter;
   }
 
   /** Returns the same entrance without the rate limit, for monitoring. */
   public AdmissionControl unlimited() {
-    return new AdmissionControl(access, RateLimiter.NONE);
+    return new AdmissionControl(access, RateLimiter.NONE, scheduler);
   }
 
   /** Returns whether the node serves requests about users, tokens and API keys now. */
@@ -76,6 +79,10 @@ public final class AdmissionControl {
 
   AccessControl access() {
     return access;
+  }
+
+  Scheduler scheduler() {
+    return scheduler;
   }
 
   /**

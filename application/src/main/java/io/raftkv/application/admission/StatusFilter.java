@@ -11,14 +11,15 @@ import io.raftkv.application.api.auth.AccessControl;
 import io.raftkv.application.api.kv.PageQuery;
 import io.raftkv.application.api.kv.PageReply;
 import io.raftkv.application.api.kv.ReadConsistency;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.shard.Shard;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,8 +33,10 @@ public final class StatusFilter {
 
   private final CallerShards tenancy;
   private final AccessControl access;
+  private final Scheduler scheduler;
 
-  StatusFilter(CallerShards tenancy, AccessControl access) {
+  StatusFilter(CallerShards tenancy, AccessControl access, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.tenancy = tenancy;
     this.access = access;
   }
@@ -66,9 +69,8 @@ public final class StatusFilter {
    */
   public CompletableFuture<StoreStatistics> statistics(NodeStatusProvider node, Shards shards) {
     if (!tenancy.isTenant()) {
-      return node.whenReadable()
-          .copy()
-          .completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS)
+      return scheduler
+          .completeOnTimeout(node.whenReadable().copy(), false, Duration.ofMillis(WAIT_MILLIS))
           .thenApply(
               isReadable ->
                   isReadable || node.hasCaughtUp()

@@ -1,9 +1,11 @@
 package io.raftkv.application.backup;
 
 import io.raftkv.application.api.admin.Backups;
+import io.raftkv.application.api.admin.NodeStatus;
+import io.raftkv.application.health.Readiness;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.backup.BackupObserver;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -64,19 +66,19 @@ public final class BackupSchedule implements Backups {
   public BackupSchedule(
       StoreBackups backups,
       Duration every,
-      InstantSource clock,
+      Environment environment,
       BooleanSupplier leads,
       BackupObserver observer,
       Function<IOException, String> reasons) {
     this.reasons = reasons;
     this.backups = backups;
     this.every = every;
-    this.clock = clock;
+    this.clock = environment.clock();
     this.leads = leads;
     this.observer = observer;
     Duration share = every.dividedBy(SHARE);
     this.pause = shorter(share, PAUSE_MAX);
-    this.patience = share.plusMillis((long) (new SecureRandom().nextDouble() * share.toMillis()));
+    this.patience = share.plusMillis((long) (environment.random().nextDouble() * share.toMillis()));
   }
 
   private static Duration shorter(Duration one, Duration other) {
@@ -96,7 +98,7 @@ public final class BackupSchedule implements Backups {
   }
 
   /** Answers all waiting calls of {@link #takeNow} with this failure. */
-  public void refuseRequests(String why) {
+  private void refuseRequests(String why) {
     waiting().forEach(request -> request.complete(new State(backups.place(), newest, why)));
   }
 
@@ -130,8 +132,22 @@ public final class BackupSchedule implements Backups {
   }
 
   /**
-   * Takes a backup if one is due or requested. Call this method at regular intervals. Blocks for as
-   * long as a backup takes.
+   * Takes a backup if one is due or requested, while the node is ready and knows all acknowledged
+   * writes, or has lost its leader. Call this method at regular intervals. Blocks for as long as a
+   * backup takes.
+   *
+   * @param why why the node is not ready; null if it is
+   */
+  public void tick(NodeStatus.@Nullable NotReady why) {
+    if (why == null || why.code().equals(Readiness.NO_LEADER)) {
+      takeIfDue(why == null);
+    } else {
+      refuseRequests("the node is not ready (" + why.code() + ")");
+    }
+  }
+
+  /**
+   * Takes a backup if one is due or requested. Blocks for as long as a backup takes.
    *
    * @param hasQuorum whether the node is ready, and so can confirm that its state is current
    */

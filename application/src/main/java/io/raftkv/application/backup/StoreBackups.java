@@ -3,6 +3,7 @@ package io.raftkv.application.backup;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.admin.BackupReply;
 import io.raftkv.application.api.admin.Snapshots;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.MalformedBytesException;
 import io.raftkv.application.port.backup.BackupFormat;
 import io.raftkv.application.port.backup.BackupStore;
@@ -13,7 +14,6 @@ import java.security.DigestInputStream;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.random.RandomGenerator;
 
 /**
  * The backups of one store, in a place that other stores may use as well. Only the store's own
@@ -34,7 +35,7 @@ public final class StoreBackups {
   private final RetentionPolicy rule;
   private final InstantSource clock;
   private final StoreIdentity identity;
-  private final SecureRandom random = new SecureRandom();
+  private final RandomGenerator random;
 
   /**
    * The names of failed backups that may exist all the same, because a place can carry out a
@@ -72,13 +73,14 @@ public final class StoreBackups {
       BackupFormat format,
       Snapshots snapshots,
       RetentionPolicy rule,
-      InstantSource clock,
+      Environment environment,
       StoreIdentity identity) {
     this.place = place;
     this.format = format;
     this.snapshots = snapshots;
     this.rule = rule;
-    this.clock = clock;
+    this.clock = environment.clock();
+    this.random = environment.secureRandom();
     this.identity = identity;
   }
 

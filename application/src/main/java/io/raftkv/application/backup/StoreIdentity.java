@@ -2,12 +2,12 @@ package io.raftkv.application.backup;
 
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.domain.command.Command;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +23,7 @@ public final class StoreIdentity {
 
   private final LongSupplier known;
   private final Function<Command, CompletableFuture<WriteReply>> store;
-  private final SecureRandom random = new SecureRandom();
+  private final RandomGenerator random;
 
   /**
    * Creates the identity of a store.
@@ -31,7 +31,11 @@ public final class StoreIdentity {
    * @param known returns the identity in the state of this node, or {@link Command#NO_STORE_ID}
    * @param store proposes a command
    */
-  public StoreIdentity(LongSupplier known, Function<Command, CompletableFuture<WriteReply>> store) {
+  public StoreIdentity(
+      LongSupplier known,
+      Function<Command, CompletableFuture<WriteReply>> store,
+      RandomGenerator random) {
+    this.random = random;
     this.known = known;
     this.store = store;
   }

@@ -1,5 +1,6 @@
 package io.raftkv.application.budget;
 
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.mvcc.KeyEntry;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -10,7 +11,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -58,6 +58,7 @@ public final class ResponseBudget {
   private final long largestBytes;
   private final long waitNanos;
   private final LongSupplier nanos;
+  private final Executor threads;
   private final Executor later;
   private final LongAdder refused = new LongAdder();
   private final LongAdder disconnected = new LongAdder();
@@ -88,8 +89,8 @@ public final class ResponseBudget {
   private record Waiter(
       Reservation reservation, long bytes, long deadline, CompletableFuture<Boolean> granted) {
     /** Continues the request on another thread, since the caller holds the budget's lock. */
-    void complete(boolean isGranted) {
-      var _ = granted.completeAsync(() -> isGranted);
+    void complete(boolean isGranted, Executor threads) {
+      var _ = granted.completeAsync(() -> isGranted, threads);
     }
   }
 
@@ -99,13 +100,14 @@ public final class ResponseBudget {
    * @param bytes the memory for all answers
    * @param largestBytes the memory for a single answer that cannot be divided
    */
-  public ResponseBudget(long bytes, long largestBytes) {
+  public ResponseBudget(long bytes, long largestBytes, Scheduler scheduler) {
     this(
         bytes,
         largestBytes,
         WAIT,
-        System::nanoTime,
-        CompletableFuture.delayedExecutor(CHECK_MILLIS, TimeUnit.MILLISECONDS));
+        scheduler::nanoTime,
+        scheduler.delayed(Duration.ofMillis(CHECK_MILLIS), scheduler.pool()),
+        scheduler);
   }
 
   /**
@@ -115,7 +117,13 @@ public final class ResponseBudget {
    * @param later runs a task after a short pause, never at once
    */
   public ResponseBudget(
-      long bytes, long largestBytes, Duration wait, LongSupplier nanos, Executor later) {
+      long bytes,
+      long largestBytes,
+      Duration wait,
+      LongSupplier nanos,
+      Executor later,
+      Scheduler scheduler) {
+    this.threads = scheduler.pool();
     this.small = new Pool(bytes / 8);
     this.large = new Pool(bytes - small.limit);
     this.largestBytes = Math.max(bytes, largestBytes);
@@ -126,7 +134,7 @@ public final class ResponseBudget {
         new WatchBudget(
             bytes / 2,
             nanos,
-            CompletableFuture.delayedExecutor(WATCH_CHECK_MILLIS, TimeUnit.MILLISECONDS),
+            scheduler.delayed(Duration.ofMillis(WATCH_CHECK_MILLIS), threads),
             disconnected::increment);
   }
 
@@ -283,7 +291,7 @@ public final class ResponseBudget {
     reservation.isSending = false;
   }
 
-  private static void grant(Pool pool) {
+  private void grant(Pool pool) {
     while (pool.hasWaiters()) {
       boolean isWritten = !pool.written.isEmpty();
       Queue<Waiter> queue = isWritten ? pool.written : pool.waiting;
@@ -298,7 +306,7 @@ public final class ResponseBudget {
         remove(first.reservation());
         add(first.reservation(), pool, first.bytes());
       }
-      first.complete(isWanted);
+      first.complete(isWanted, threads);
     }
   }
 
@@ -326,7 +334,7 @@ public final class ResponseBudget {
           waiter -> now - waiter.deadline() >= 0 || waiter.reservation().isCancelled();
       List<Waiter> over = pool.waiting.stream().filter(isOver).toList();
       pool.waiting.removeIf(Set.copyOf(over)::contains);
-      over.forEach(waiter -> waiter.complete(false));
+      over.forEach(waiter -> waiter.complete(false, threads));
       grant(pool);
       if (pool.hasWaiters()) {
         checkLater();

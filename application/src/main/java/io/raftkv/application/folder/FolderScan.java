@@ -14,6 +14,7 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /**
  * The reading of one page in which a folder stands for all its keys. It consists of short scans,
@@ -33,6 +34,7 @@ public final class FolderScan {
       VersionedValue.copy(Value.EMPTY, 0, 0, 0, Command.NO_DEADLINE, Command.NO_LEASE);
 
   private final KeyValueStore store;
+  private final Executor pool;
   private final Folders folders;
   private final PageQuery query;
   private final boolean values;
@@ -51,8 +53,14 @@ public final class FolderScan {
    *     at one revision, and only then may the query name one
    */
   public FolderScan(
-      KeyValueStore store, Folders folders, PageQuery query, boolean values, boolean isInOneShard) {
+      KeyValueStore store,
+      Folders folders,
+      PageQuery query,
+      boolean values,
+      boolean isInOneShard,
+      Executor pool) {
     this.store = store;
+    this.pool = pool;
     this.folders = folders;
     this.query = query;
     this.values = values;
@@ -66,7 +74,8 @@ public final class FolderScan {
             reply ->
                 reply instanceof PageReply.Page first
                     ? add(first, first)
-                    : CompletableFuture.completedFuture(reply));
+                    : CompletableFuture.completedFuture(reply),
+            pool);
   }
 
   private CompletableFuture<PageReply> scan(
@@ -120,7 +129,8 @@ public final class FolderScan {
                   // The history was compacted, or the keys have moved. The next page begins anew.
                   case ReadFailure.Compacted _, ReadFailure.NotYet _ -> end(first, true);
                   case ReadFailure failure -> CompletableFuture.completedFuture(failure);
-                });
+                },
+            pool);
   }
 
   private CompletableFuture<PageReply> end(PageReply.Page first, boolean hasMore) {

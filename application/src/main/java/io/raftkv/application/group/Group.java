@@ -6,6 +6,7 @@ import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.LogSnapshots;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.log.RecentBarrier;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.GrowthObserver;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.log.LogStart;
@@ -21,9 +22,9 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.snapshot.StateImage;
 import io.raftkv.domain.state.StateMachine;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
  * its connections.
  */
 public final class Group {
+  private final Environment environment;
   private final StateMachine stateMachine;
   private final Replication replication;
   private final GroupCommit commit;
@@ -49,26 +51,28 @@ public final class Group {
    *
    * @param replication creates the replication of the state that is given to it
    * @param cache the cache in front of the state
-   * @param clock this node's own clock
+   * @param environment this node's own time and random numbers
    * @param watching an executor with one thread, for watches only; not shut down by the group
    */
   public Group(
       GroupOptions options,
       Function<Supplier<AppliedState>, Replication> replication,
       PointReadCache cache,
-      InstantSource clock,
+      Environment environment,
       ScheduledExecutorService watching,
       WatchObserver observer) {
+    this.environment = environment;
+    LongSupplier nanoTime = environment.scheduler()::nanoTime;
     ChangePublisher publication = new ChangePublisher(cache);
     stateMachine = new StateMachine(options.retention(), publication);
     state = ReplicatedState.of(stateMachine);
     this.replication = replication.apply(stateMachine::view);
-    commit = new GroupCommit(this.replication.log(), options.commit(), clock, System::nanoTime);
+    commit =
+        new GroupCommit(this.replication.log(), options.commit(), environment.clock(), nanoTime);
     readGate = new ReadGate(this.replication.barrier());
-    recentBarrier = new RecentBarrier(readGate, System::nanoTime);
+    recentBarrier = new RecentBarrier(readGate, nanoTime);
     leaseClock =
-        new LeaseExpirer(
-            stateMachine, this.replication.leaderTerm(), commit::submit, System::nanoTime);
+        new LeaseExpirer(stateMachine, this.replication.leaderTerm(), commit::submit, nanoTime);
     publication.onLeases(leaseClock);
     store =
         new ReplicatedStore(
@@ -76,7 +80,7 @@ public final class Group {
             readGate,
             stateMachine,
             cache,
-            clock,
+            environment,
             options.quotaBytes(),
             this.replication.leaseTimes(leaseClock));
     expiry =
@@ -86,8 +90,7 @@ public final class Group {
             this.replication.clock(),
             () -> this.replication.cluster().leadership().isLeader());
     snapshots = new LogSnapshots(this.replication.log(), this.replication.barrier());
-    watches =
-        new WatchHub(stateMachine, readGate, store::isOpen, watching, observer, System::nanoTime);
+    watches = new WatchHub(stateMachine, readGate, store::isOpen, watching, observer, nanoTime);
     publication.onPublished(watches::published);
   }
 
@@ -134,6 +137,11 @@ public final class Group {
   /** Returns an image of the state as of now, which the caller closes. */
   public StateImage image() {
     return state.image();
+  }
+
+  /** Returns this node's time and random numbers. */
+  public Environment environment() {
+    return environment;
   }
 
   /** Returns the state. */

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -79,12 +78,6 @@ public final class LeaseRenewalBatcher {
     this.patience = patience;
     this.nanoTime = nanoTime;
     this.timer = timer;
-  }
-
-  /** Runs the task on the JDK's thread for delays. */
-  public static void runLater(Duration pause, Runnable task) {
-    CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-        .execute(task);
   }
 
   /**

@@ -13,6 +13,7 @@ import io.raftkv.application.api.lock.LockReply;
 import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.watch.Watches;
 import io.raftkv.application.lock.LockQueueReader.Reading;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Comparison.Relation;
@@ -32,17 +33,13 @@ import org.jspecify.annotations.Nullable;
 public final class KeyLocks implements Locks {
   private final KeyValueStore store;
   private final Watches watches;
-  private final Timer timer;
+  private final Scheduler scheduler;
 
   /** Creates the locks of a caller who may reach all keys of each queue. */
-  public KeyLocks(KeyValueStore store, Watches watches) {
-    this(store, watches, Timer.SYSTEM);
-  }
-
-  KeyLocks(KeyValueStore store, Watches watches, Timer timer) {
+  public KeyLocks(KeyValueStore store, Watches watches, Scheduler scheduler) {
     this.store = store;
     this.watches = watches;
-    this.timer = timer;
+    this.scheduler = scheduler;
   }
 
   /** Returns the range in which the contenders' keys are. */
@@ -52,7 +49,7 @@ public final class KeyLocks implements Locks {
 
   @Override
   public Pending<Acquired> acquire(Request request) {
-    return new LockAttempt(store, watches, timer, request).begin();
+    return new LockAttempt(store, watches, scheduler, request).begin();
   }
 
   /**
@@ -104,7 +101,7 @@ public final class KeyLocks implements Locks {
 
   @Override
   public CompletableFuture<LockReply<Queue>> show(Key name) {
-    LockQueueReader reader = new LockQueueReader(store, name);
+    LockQueueReader reader = new LockQueueReader(store, name, scheduler.pool());
     return reader
         .read()
         .thenApply(
@@ -119,7 +116,7 @@ public final class KeyLocks implements Locks {
 
   @Override
   public CompletableFuture<LockReply<Listing>> list(byte[] prefix, @Nullable Key after, int limit) {
-    return new LockSearch(store, this, prefix, after, limit).scan();
+    return new LockSearch(store, this, prefix, after, limit, scheduler.pool()).scan();
   }
 
   /** Returns the reply to a request whose reading failed. */
@@ -135,7 +132,7 @@ public final class KeyLocks implements Locks {
 
   @Override
   public Pending<Queue> awaitChange(Key name, long seen, Duration wait) {
-    return new LeaderChangeWaiter(store, watches, timer, name, seen, wait).begin();
+    return new LeaderChangeWaiter(store, watches, scheduler, name, seen, wait).begin();
   }
 
   @Override

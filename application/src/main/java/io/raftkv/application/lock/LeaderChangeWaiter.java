@@ -5,6 +5,7 @@ import io.raftkv.application.api.lock.LockReply;
 import io.raftkv.application.api.lock.Locks.Contender;
 import io.raftkv.application.api.lock.Locks.Queue;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.KeyChange.Kind;
@@ -18,8 +19,13 @@ final class LeaderChangeWaiter extends LockQueueWaiter<Queue> {
 
   /** Creates the request. The caller knows the first contender with this revision. */
   LeaderChangeWaiter(
-      KeyValueStore store, Watches watches, Timer timer, Key name, long known, Duration wait) {
-    super(store, watches, timer, name, wait);
+      KeyValueStore store,
+      Watches watches,
+      Scheduler scheduler,
+      Key name,
+      long known,
+      Duration wait) {
+    super(store, watches, scheduler, name, wait);
     this.name = name;
     this.known = known;
   }

@@ -17,6 +17,7 @@ import io.raftkv.application.api.lock.Locks.Request;
 import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watches;
 import io.raftkv.application.lock.LockQueueReader.Reading;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Comparison.Operand;
 import io.raftkv.domain.command.Comparison.Relation;
@@ -58,8 +59,8 @@ final class LockAttempt extends LockQueueWaiter<Acquired> {
   private boolean left;
   private @Nullable Contender kept; // this contender, if it was first when it was to leave
 
-  LockAttempt(KeyValueStore store, Watches watches, Timer timer, Request request) {
-    super(store, watches, timer, request.name(), request.patience());
+  LockAttempt(KeyValueStore store, Watches watches, Scheduler scheduler, Request request) {
+    super(store, watches, scheduler, request.name(), request.patience());
     this.request = request;
     this.lease = request.lease();
   }

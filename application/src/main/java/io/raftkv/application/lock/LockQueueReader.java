@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the contenders for one name. */
@@ -33,10 +34,12 @@ final class LockQueueReader {
       Comparator.comparingLong(Contender::token).thenComparing(Contender::key);
 
   private final KeyValueStore store;
+  private final Executor pool;
   private final byte[] prefix;
   private final List<KeyRange> ranges;
 
-  LockQueueReader(KeyValueStore store, Key name) {
+  LockQueueReader(KeyValueStore store, Key name, Executor pool) {
+    this.pool = pool;
     this.store = store;
     this.prefix = prefix(name);
     // The keys of other names, and of data below this name, are left out where that is cheap.
@@ -130,7 +133,7 @@ final class LockQueueReader {
               .map(range -> range.from(last, false))
               .filter(range -> !range.isEmpty())
               .toList();
-      return CompletableFuture.supplyAsync(() -> rest)
+      return CompletableFuture.supplyAsync(() -> rest, pool)
           .thenCompose(ranges -> read(ranges, page.storeRevision(), found));
     }
     found.sort(ORDER);

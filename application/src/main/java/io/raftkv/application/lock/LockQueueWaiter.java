@@ -13,6 +13,7 @@ import io.raftkv.application.api.watch.WatchSignal;
 import io.raftkv.application.api.watch.Watcher;
 import io.raftkv.application.api.watch.Watches;
 import io.raftkv.application.lock.LockQueueReader.Reading;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.access.Denial;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
@@ -36,7 +37,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
   final KeyValueStore store;
   final LockQueueReader reader;
   private final Watches watches;
-  private final Timer timer;
+  private final Scheduler scheduler;
   private final Duration wait;
   private final SerialExecutor turns = new SerialExecutor();
   private final CompletableFuture<LockReply<T>> reply = new CompletableFuture<>();
@@ -47,11 +48,12 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
   private boolean late;
   private boolean cancelled;
 
-  LockQueueWaiter(KeyValueStore store, Watches watches, Timer timer, Key name, Duration wait) {
+  LockQueueWaiter(
+      KeyValueStore store, Watches watches, Scheduler scheduler, Key name, Duration wait) {
     this.store = store;
     this.watches = watches;
-    this.timer = timer;
-    this.reader = new LockQueueReader(store, name);
+    this.scheduler = scheduler;
+    this.reader = new LockQueueReader(store, name, scheduler.pool());
     this.wait = wait;
   }
 
@@ -61,7 +63,7 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
         () -> {
           late = !wait.isPositive();
           if (!late && wait.compareTo(Locks.UNLIMITED) < 0) {
-            deadline = timer.after(wait);
+            deadline = scheduler.after(wait);
             var _ = deadline.thenRun(() -> turns.run(this::expire));
           }
           start();
@@ -139,12 +141,12 @@ abstract class LockQueueWaiter<T> implements Locks.Pending<T> {
 
   /** Runs the step after a short pause. */
   final void retry(Runnable step) {
-    await(timer.after(PAUSE), _ -> step.run());
+    await(scheduler.after(PAUSE), _ -> step.run());
   }
 
   /** Runs a task of this request after the time, unless the returned future is cancelled. */
   final CompletableFuture<?> later(Duration time, Runnable task) {
-    CompletableFuture<?> due = timer.after(time);
+    CompletableFuture<?> due = scheduler.after(time);
     var _ = due.thenRun(() -> turns.run(task));
     return due;
   }

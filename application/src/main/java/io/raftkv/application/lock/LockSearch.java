@@ -20,6 +20,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,7 @@ final class LockSearch {
   private static final int CONTENDER_BYTES = 256;
 
   private final KeyValueStore store;
+  private final Executor pool;
   private final Locks locks;
   private final byte[] prefix;
   private final @Nullable Key after;
@@ -55,7 +57,14 @@ final class LockSearch {
   private int scannedKeys;
   private long bytes;
 
-  LockSearch(KeyValueStore store, Locks locks, byte[] prefix, @Nullable Key after, int limit) {
+  LockSearch(
+      KeyValueStore store,
+      Locks locks,
+      byte[] prefix,
+      @Nullable Key after,
+      int limit,
+      Executor pool) {
+    this.pool = pool;
     this.store = store;
     this.locks = locks;
     this.prefix = prefix.clone();
@@ -79,7 +88,8 @@ final class LockSearch {
                 switch (reply) {
                   case PageReply.Page page -> visit(page.entries().iterator(), page.hasMore());
                   case ReadFailure why -> CompletableFuture.completedFuture(KeyLocks.failed(why));
-                });
+                },
+            pool);
   }
 
   private CompletableFuture<LockReply<Listing>> visit(Iterator<KeyEntry> keys, boolean hasMore) {
@@ -121,7 +131,8 @@ final class LockSearch {
                 add(name, queue);
               }
               return visit(keys, hasMore);
-            });
+            },
+            pool);
   }
 
   private void add(Key name, Queue queue) {

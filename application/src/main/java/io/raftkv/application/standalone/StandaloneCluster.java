@@ -11,6 +11,7 @@ import io.raftkv.domain.hash.AppliedState;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,8 @@ public final class StandaloneCluster implements Cluster {
   private final Supplier<AppliedState> state;
   private final Supplier<@Nullable String> obstacle;
   private final Supplier<@Nullable NodeCondition> condition;
-  private final long beganNanos = System.nanoTime();
+  private final LongSupplier nanoTime;
+  private final long beganNanos;
   private volatile @Nullable String http;
   private volatile @Nullable String grpc;
   private volatile Map<String, String> others = Map.of();
@@ -48,8 +50,11 @@ public final class StandaloneCluster implements Cluster {
       String version,
       Supplier<AppliedState> state,
       Supplier<@Nullable String> obstacle,
-      Supplier<@Nullable NodeCondition> condition) {
+      Supplier<@Nullable NodeCondition> condition,
+      LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.nodeId = nodeId;
+    this.beganNanos = nanoTime.getAsLong();
     this.version = version;
     this.state = state;
     this.obstacle = obstacle;
@@ -90,7 +95,7 @@ public final class StandaloneCluster implements Cluster {
         0,
         0,
         0,
-        (System.nanoTime() - beganNanos) / 1_000_000,
+        (nanoTime.getAsLong() - beganNanos) / 1_000_000,
         0);
   }
 

@@ -3,8 +3,8 @@ package io.raftkv.application.store;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
 import io.raftkv.application.api.kv.ReadConsistency;
-import io.raftkv.application.lease.LeaseRenewalBatcher;
 import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.access.AuthContext;
 import io.raftkv.domain.access.AuthState;
 import io.raftkv.domain.access.Scope;
@@ -55,6 +55,7 @@ final class HistoryThrottle {
   private final Quota quota;
   private final ReadGate readGate;
   private final InstantSource clock;
+  private final Scheduler scheduler;
 
   // Guarded by this.
   private NavigableMap<Key, Bucket> buckets = new TreeMap<>();
@@ -82,11 +83,17 @@ final class HistoryThrottle {
     static final Permit FREE = new Permit(Duration.ZERO, () -> {});
   }
 
-  HistoryThrottle(StateMachine state, Quota quota, ReadGate readGate, InstantSource clock) {
+  HistoryThrottle(
+      StateMachine state,
+      Quota quota,
+      ReadGate readGate,
+      InstantSource clock,
+      Scheduler scheduler) {
     this.state = state;
     this.quota = quota;
     this.readGate = readGate;
     this.clock = clock;
+    this.scheduler = scheduler;
   }
 
   /** Makes the proposal of a command at once, later, or not at all. Does not block. */
@@ -115,7 +122,7 @@ final class HistoryThrottle {
       Duration delay, Supplier<CompletableFuture<WriteReply>> proposal) {
     long attempt = state.territory().attempt();
     CompletableFuture<?> due = new CompletableFuture<>();
-    LeaseRenewalBatcher.runLater(delay, () -> due.complete(null));
+    scheduler.runAfter(delay, () -> due.complete(null));
     return due.thenCompose(_ -> readGate.whenReadable(ReadConsistency.LINEARIZABLE))
         .thenCompose(
             reached -> {

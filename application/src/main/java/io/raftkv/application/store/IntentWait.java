@@ -1,7 +1,7 @@
 package io.raftkv.application.store;
 
 import io.raftkv.application.api.Refusal;
-import io.raftkv.application.lease.LeaseRenewalBatcher;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.state.StateMachine;
@@ -22,11 +22,14 @@ final class IntentWait {
   private final StateMachine state;
   private final List<KeyRange> ranges;
   private final Set<UUID> awaited;
-  private final long beganNanos = System.nanoTime();
+  private final long beganNanos;
+  private final Scheduler scheduler;
   private final Duration patience;
   private final CompletableFuture<ReadBarrier.Reached> ended = new CompletableFuture<>();
 
-  IntentWait(StateMachine state, List<KeyRange> ranges, Duration patience) {
+  IntentWait(StateMachine state, List<KeyRange> ranges, Duration patience, Scheduler scheduler) {
+    this.scheduler = scheduler;
+    this.beganNanos = scheduler.nanoTime();
     this.state = state;
     this.ranges = ranges;
     this.patience = patience;
@@ -39,14 +42,14 @@ final class IntentWait {
   }
 
   private void look() {
-    long waited = System.nanoTime() - beganNanos;
+    long waited = scheduler.nanoTime() - beganNanos;
     if (awaited.isEmpty()
         || Collections.disjoint(awaited, state.territory().claims().pending(ranges))) {
       ended.complete(new ReadBarrier.Reached(null));
     } else if (waited > patience.toNanos()) {
       ended.complete(new ReadBarrier.Reached(Refusal.MOVED));
     } else {
-      LeaseRenewalBatcher.runLater(PAUSE.plusNanos(waited / 20), this::look);
+      scheduler.runAfter(PAUSE.plusNanos(waited / 20), this::look);
     }
   }
 }

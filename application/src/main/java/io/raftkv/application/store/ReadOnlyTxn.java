@@ -37,7 +37,7 @@ final class ReadOnlyTxn {
             reached ->
                 reached.refusal() == null
                     ? OrderedResults.collect(
-                        most -> read(stateMachine, transaction, conditions, most))
+                        most -> read(stateMachine, transaction, conditions, most), store.pool())
                     : CompletableFuture.completedFuture(
                         new OrderedTxnReply.Failed(new WriteReply.Refused(reached.refusal()))));
   }

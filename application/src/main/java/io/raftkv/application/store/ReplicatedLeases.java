@@ -7,6 +7,7 @@ import io.raftkv.application.api.kv.Leases;
 import io.raftkv.application.api.kv.ReadConsistency;
 import io.raftkv.application.lease.LeaseRenewalBatcher;
 import io.raftkv.application.lease.LeaseRenewalBatcher.Reply;
+import io.raftkv.application.port.Environment;
 import io.raftkv.domain.access.AccessPolicy;
 import io.raftkv.domain.access.Action;
 import io.raftkv.domain.access.Actor;
@@ -23,9 +24,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRanges;
 import io.raftkv.domain.lease.Lease;
 import io.raftkv.domain.state.StateMachine;
-import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,12 +36,11 @@ import org.jspecify.annotations.Nullable;
  * leader renews them without it.
  */
 final class ReplicatedLeases implements Leases {
-  private static final SecureRandom IDS = new SecureRandom();
 
   private final ReplicatedStore store;
   private final StateMachine machine;
   private final LeaseRenewalBatcher questions;
-  private final InstantSource clock;
+  private final Environment environment;
   private final @Nullable AuthContext authority;
   private final KeyRanges visible;
 
@@ -58,20 +56,21 @@ final class ReplicatedLeases implements Leases {
       ReplicatedStore store,
       StateMachine machine,
       LeaseRenewalBatcher questions,
-      InstantSource clock,
+      Environment environment,
       @Nullable AuthContext authority,
       KeyRanges visible) {
     this.store = store;
     this.machine = machine;
     this.questions = questions;
-    this.clock = clock;
+    this.environment = environment;
     this.authority = authority;
     this.visible = visible;
   }
 
   @Override
   public Leases within(KeyRanges narrower) {
-    return new ReplicatedLeases(store, machine, questions, clock, authority, visible.and(narrower));
+    return new ReplicatedLeases(
+        store, machine, questions, environment, authority, visible.and(narrower));
   }
 
   @Override
@@ -97,7 +96,7 @@ final class ReplicatedLeases implements Leases {
 
   @Override
   public CompletableFuture<LeaseReply<Held>> grant(Duration timeToLive, long id) {
-    long lease = id == ANY_ID ? 1 + IDS.nextLong(Long.MAX_VALUE - 1) : id;
+    long lease = id == ANY_ID ? 1 + environment.secureRandom().nextLong(Long.MAX_VALUE - 1) : id;
     Duration granted = bounded(timeToLive);
     return submitGrant(lease, granted.toMillis(), owner())
         .thenApply(
@@ -187,7 +186,7 @@ final class ReplicatedLeases implements Leases {
   }
 
   private @Nullable Denial denial(AuthState directory, Actor asker) {
-    return switch (directory.resolve(asker, clock.millis())) {
+    return switch (directory.resolve(asker, environment.clock().millis())) {
       case Resolution.Rejected(Denial why) -> why;
       case Resolution.Known(Principal caller) ->
           AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS)

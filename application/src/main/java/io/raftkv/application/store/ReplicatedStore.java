@@ -20,7 +20,9 @@ import io.raftkv.application.api.kv.ReadReply;
 import io.raftkv.application.lease.LeaseRenewalBatcher;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.PointReadCache;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.shard.rpc.RequestContext;
@@ -42,6 +44,7 @@ import io.raftkv.domain.state.StateMachine;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +61,7 @@ public final class ReplicatedStore implements KeyValueStore {
   private final StateMachine stateMachine;
   private final PointReadCache cache;
   private final InstantSource clock;
+  private final Environment environment;
   private final Deadlines deadlines;
   private final Quota quota;
   private final HistoryThrottle throttle;
@@ -79,8 +83,9 @@ public final class ReplicatedStore implements KeyValueStore {
       ReadGate readGate,
       StateMachine stateMachine,
       PointReadCache cache,
-      InstantSource clock) {
-    this(groupCommit, readGate, stateMachine, cache, clock, Long.MAX_VALUE, LeaseRenewer.NONE);
+      Environment environment) {
+    this(
+        groupCommit, readGate, stateMachine, cache, environment, Long.MAX_VALUE, LeaseRenewer.NONE);
   }
 
   /**
@@ -97,20 +102,22 @@ public final class ReplicatedStore implements KeyValueStore {
       ReadGate readGate,
       StateMachine stateMachine,
       PointReadCache cache,
-      InstantSource clock,
+      Environment environment,
       long quotaBytes,
       LeaseRenewer leaseTimes) {
     this.groupCommit = groupCommit;
     this.readGate = readGate;
     this.stateMachine = stateMachine;
     this.cache = cache;
-    this.clock = clock;
+    this.clock = environment.clock();
+    this.environment = environment;
     this.deadlines = new Deadlines(clock);
     this.quota = new Quota(stateMachine, quotaBytes);
-    this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock);
+    Scheduler scheduler = environment.scheduler();
+    this.throttle = new HistoryThrottle(stateMachine, quota, readGate, clock, scheduler);
     this.leaseQuestions =
         new LeaseRenewalBatcher(
-            leaseTimes, groupCommit.deadline(), System::nanoTime, LeaseRenewalBatcher::runLater);
+            leaseTimes, groupCommit.deadline(), scheduler::nanoTime, scheduler::runAfter);
     this.counts = new RequestCounts();
     this.base = this;
     this.authority = null;
@@ -128,6 +135,7 @@ public final class ReplicatedStore implements KeyValueStore {
     this.stateMachine = base.stateMachine;
     this.cache = base.cache;
     this.clock = base.clock;
+    this.environment = base.environment;
     this.deadlines = base.deadlines;
     this.quota = base.quota;
     this.throttle = base.throttle;
@@ -237,7 +245,9 @@ public final class ReplicatedStore implements KeyValueStore {
             reached ->
                 reached.refusal() != null || stateMachine.territory().claims().isQuiet()
                     ? barrier
-                    : new IntentWait(stateMachine, ranges, groupCommit.deadline()).begin());
+                    : new IntentWait(
+                            stateMachine, ranges, groupCommit.deadline(), environment.scheduler())
+                        .begin());
   }
 
   @Override
@@ -331,7 +341,12 @@ public final class ReplicatedStore implements KeyValueStore {
   @Override
   public Leases leases() {
     return new ReplicatedLeases(
-        this, stateMachine, leaseQuestions, clock, authority, KeyRanges.ALL);
+        this, stateMachine, leaseQuestions, environment, authority, KeyRanges.ALL);
+  }
+
+  /** Returns the threads for reads that are too long for the thread of a request. */
+  Executor pool() {
+    return environment.scheduler().pool();
   }
 
   private CompletableFuture<ReadReply> readKey(KvRequest.Get get) {

@@ -33,8 +33,8 @@ record TxnWrites(
     return new ReadPreview(
         () -> store.whenReadable(ReadConsistency.LINEARIZABLE),
         state,
-        () ->
-            id != null && state.recall(DedupRules.clientOf(authority, id), id.sequence()) != null);
+        () -> id != null && state.recall(DedupRules.clientOf(authority, id), id.sequence()) != null,
+        store.pool());
   }
 
   CompletableFuture<TxnReply> run(Transaction transaction) {
@@ -94,7 +94,8 @@ record TxnWrites(
             reply -> {
               if (reply instanceof WriteReply.Applied(Outcome.OrderedTxnApplied applied)) {
                 counts.add(branches, applied);
-                return OrderedResults.reply(store::whenApplied, reads, transaction, applied);
+                return OrderedResults.reply(
+                    store::whenApplied, reads, transaction, applied, store.pool());
               }
               return CompletableFuture.completedFuture(new OrderedTxnReply.Failed(reply));
             });

@@ -2,8 +2,8 @@ package io.raftkv.application.syntax;
 
 import io.raftkv.application.trace.RequestTrace;
 import io.raftkv.application.trace.TraceParent;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,11 +11,13 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class RequestIds {
-  private final String prefix = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-";
+  private final String prefix;
   private final AtomicLong given = new AtomicLong();
 
-  /** Creates a source of ids. No two sources give the same id. */
-  public RequestIds() {}
+  /** Creates ids that begin with a random number, which tells them from those of other nodes. */
+  public RequestIds(RandomGenerator random) {
+    prefix = Long.toHexString(random.nextLong()) + "-";
+  }
 
   /**
    * Returns the ids under which logs know a request.

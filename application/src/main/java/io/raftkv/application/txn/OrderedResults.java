@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
@@ -100,7 +101,8 @@ public final class OrderedResults {
       Supplier<CompletableFuture<ReadBarrier.Reached>> whenApplied,
       TxnReads reads,
       OrderedTransaction transaction,
-      Outcome.OrderedTxnApplied applied) {
+      Outcome.OrderedTxnApplied applied,
+      Executor pool) {
     if (!hasReads(transaction, applied.path().iterator())) {
       return CompletableFuture.completedFuture(withoutReads(transaction, applied));
     }
@@ -110,8 +112,8 @@ public final class OrderedResults {
         .thenCompose(
             reached ->
                 collect(
-                    most ->
-                        of(transaction, applied, reads.keySpace(reached, created), most, reads)));
+                    most -> of(transaction, applied, reads.keySpace(reached, created), most, reads),
+                    pool));
   }
 
   /**
@@ -151,11 +153,11 @@ public final class OrderedResults {
    * Collects results on the current thread, which may be the one that applies commands. If there
    * are many keys, the collection begins anew on another thread.
    */
-  public static CompletableFuture<OrderedTxnReply> collect(Collection collection) {
+  public static CompletableFuture<OrderedTxnReply> collect(Collection collection, Executor pool) {
     OrderedTxnReply soon = collection.apply(VISITS_AT_ONCE);
     return soon == null
         ? CompletableFuture.supplyAsync(
-            () -> Objects.requireNonNull(collection.apply(Integer.MAX_VALUE)))
+            () -> Objects.requireNonNull(collection.apply(Integer.MAX_VALUE)), pool)
         : CompletableFuture.completedFuture(soon);
   }
 

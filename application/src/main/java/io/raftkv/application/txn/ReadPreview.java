@@ -20,6 +20,7 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,7 @@ public final class ReadPreview {
   private final Supplier<CompletableFuture<ReadBarrier.Reached>> barrier;
   private final StateMachine state;
   private final BooleanSupplier isRetry;
+  private final Executor pool;
 
   /**
    * Creates the check of one request.
@@ -52,10 +54,12 @@ public final class ReadPreview {
   public ReadPreview(
       Supplier<CompletableFuture<ReadBarrier.Reached>> barrier,
       StateMachine state,
-      BooleanSupplier isRetry) {
+      BooleanSupplier isRetry,
+      Executor pool) {
     this.barrier = barrier;
     this.state = state;
     this.isRetry = isRetry;
+    this.pool = pool;
   }
 
   /** Returns why the transaction must not be proposed; empty if it may. */
@@ -63,7 +67,7 @@ public final class ReadPreview {
     return objection(
         transaction.readKeysAtMost(),
         () ->
-            OrderedResults.collect(most -> preview(transaction, most))
+            OrderedResults.collect(most -> preview(transaction, most), pool)
                 .thenApply(OrderedTxnReply.Unread.class::isInstance));
   }
 

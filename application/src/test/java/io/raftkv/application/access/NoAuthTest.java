@@ -8,6 +8,7 @@ import static org.mockito.Mockito.verifyNoMoreInteractions;
 import io.raftkv.application.api.Caller;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.auth.AuditEvent;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.domain.access.Action;
@@ -17,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 final class NoAuthTest {
   private final AuditLog audit = mock(AuditLog.class);
-  private final NoAuth access = new NoAuth(mock(StoreProvider.class), mock(Watches.class), audit);
+  private final NoAuth access =
+      new NoAuth(mock(StoreProvider.class), mock(Watches.class), audit, RealTime.SCHEDULER);
 
   /** The actions that need an admin where access control is on. */
   @Test

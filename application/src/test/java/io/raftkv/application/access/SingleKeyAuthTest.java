@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.raftkv.application.api.Origin;
 import io.raftkv.application.api.auth.AuthReply;
 import io.raftkv.application.api.auth.Credentials;
+import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.auth.AuditLog;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,8 @@ final class SingleKeyAuthTest {
               (_, _) -> {
                 throw new AssertionError("nothing is watched");
               },
-              AuditLog.NONE));
+              AuditLog.NONE,
+              RealTime.SCHEDULER));
 
   @Test
   void admitsOnlyTheHolderOfTheKey() {

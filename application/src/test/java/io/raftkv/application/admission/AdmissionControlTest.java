@@ -15,6 +15,7 @@ import io.raftkv.application.api.auth.Credentials;
 import io.raftkv.application.api.kv.KeyValueStore;
 import io.raftkv.application.api.lock.Locks;
 import io.raftkv.application.api.watch.Watches;
+import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.domain.access.Action;
@@ -48,7 +49,8 @@ final class AdmissionControlTest {
           client -> {
             steps.add("count " + client);
             return waitNanos;
-          });
+          },
+          RealTime.SCHEDULER);
 
   private static AuthReply known(long directoryRevision) {
     Principal ann =
@@ -204,7 +206,7 @@ final class AdmissionControlTest {
     Problem why = new Problem(Problem.Kind.UNAUTHENTICATED, "wrong_token", "it is the wrong token");
     assertEquals("wrong_token", refusal(entrance.refuse(why, ORIGIN, ACTION, "POST /join")));
     assertSteps("count ip:10.0.0.7", "judge POST /join");
-    AdmissionControl unlimited = new AdmissionControl(access, RateLimiter.NONE);
+    AdmissionControl unlimited = new AdmissionControl(access, RateLimiter.NONE, RealTime.SCHEDULER);
     assertNull(unlimited.count(ORIGIN));
     assertSteps();
   }

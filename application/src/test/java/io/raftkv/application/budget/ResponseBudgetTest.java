@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.raftkv.application.port.RealTime;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
@@ -24,7 +25,8 @@ final class ResponseBudgetTest {
   private final Queue<Runnable> checks = new ConcurrentLinkedQueue<>();
   private final AtomicInteger disconnects = new AtomicInteger();
   private final ResponseBudget budget =
-      new ResponseBudget(8 * MIB, 32 * MIB, Duration.ofSeconds(10), nanos::get, checks::add);
+      new ResponseBudget(
+          8 * MIB, 32 * MIB, Duration.ofSeconds(10), nanos::get, checks::add, RealTime.SCHEDULER);
 
   private Reservation open() {
     return budget.open(disconnects::incrementAndGet);

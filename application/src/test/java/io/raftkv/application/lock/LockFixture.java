@@ -11,6 +11,7 @@ import io.raftkv.application.log.CommitOptions;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.PointReadCache;
+import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.log.AppendReply;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.ReplicatedLog;
@@ -76,7 +77,9 @@ final class LockFixture {
             () -> 0);
     ReadBarrier barrier = this::reach;
     ReadGate gate = new ReadGate(barrier);
-    store = new ReplicatedStore(commit, gate, machine, new Uncached(), () -> Instant.EPOCH);
+    store =
+        new ReplicatedStore(
+            commit, gate, machine, new Uncached(), RealTime.environment(() -> Instant.EPOCH));
     store.open();
     ScheduledExecutorService executor =
         mock(ScheduledExecutorService.class, withSettings().stubOnly());
@@ -84,15 +87,19 @@ final class LockFixture {
     watches =
         new WatchHub(machine, gate, store::isOpen, executor, WatchObserver.NONE, System::nanoTime);
     publication.onPublished(watches::published);
-    locks = new KeyLocks(store, watches, this::after);
+    locks = new KeyLocks(store, watches, new Pauses());
   }
 
   private boolean fails() {
     return random.nextInt(100) < faults;
   }
 
-  private CompletableFuture<?> after(Duration time) {
-    return later(() -> null);
+  /** Ends each pause as one of the steps that the fixture orders. */
+  private final class Pauses extends RealTime {
+    @Override
+    public CompletableFuture<?> after(Duration time) {
+      return later(() -> null);
+    }
   }
 
   private CompletableFuture<ReadBarrier.Reached> reach() {

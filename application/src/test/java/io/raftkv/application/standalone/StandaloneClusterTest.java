@@ -27,7 +27,8 @@ final class StandaloneClusterTest {
       new StateMachine(new Retention(10, 1 << 20), ChangeListener.NONE);
   private @Nullable String obstacle;
   private final StandaloneCluster cluster =
-      new StandaloneCluster("n1", "1.2.3", machine::view, () -> obstacle, () -> null);
+      new StandaloneCluster(
+          "n1", "1.2.3", machine::view, () -> obstacle, () -> null, System::nanoTime);
 
   private void apply(long index) {
     Command put = new Command.Put(Key.of("k"), Value.EMPTY, 0, Precondition.NONE);

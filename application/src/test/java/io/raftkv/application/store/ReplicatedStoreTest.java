@@ -20,6 +20,7 @@ import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.HeldLog;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.PointReadCache;
+import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.ReplicatedState;
@@ -67,7 +68,12 @@ final class ReplicatedStoreTest {
 
   private ReplicatedStore store(ReadBarrier barrier) {
     ReplicatedStore opened =
-        new ReplicatedStore(groupCommit, new ReadGate(barrier), machine, new NoCache(), clock);
+        new ReplicatedStore(
+            groupCommit,
+            new ReadGate(barrier),
+            machine,
+            new NoCache(),
+            RealTime.environment(clock));
     opened.open();
     return opened;
   }
@@ -249,7 +255,11 @@ final class ReplicatedStoreTest {
   void nothingIsServedBeforeTheLogHasBeenRead() {
     ReplicatedStore recovering =
         new ReplicatedStore(
-            groupCommit, new ReadGate(ReadBarrier.ALONE), machine, new NoCache(), clock);
+            groupCommit,
+            new ReadGate(ReadBarrier.ALONE),
+            machine,
+            new NoCache(),
+            RealTime.environment(clock));
     assertEquals(
         new WriteReply.Refused(Refusal.RECOVERING),
         recovering.put(A, Value.wrap(new byte[1]), null, Precondition.NONE, null).join());
@@ -277,7 +287,7 @@ final class ReplicatedStoreTest {
             new ReadGate(ReadBarrier.ALONE),
             machine,
             new NoCache(),
-            clock,
+            RealTime.environment(clock),
             Long.MAX_VALUE,
             times);
     leased.open();

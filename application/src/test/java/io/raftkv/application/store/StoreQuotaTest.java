@@ -14,6 +14,7 @@ import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.HeldLog;
 import io.raftkv.application.log.ReadGate;
 import io.raftkv.application.port.PointReadCache;
+import io.raftkv.application.port.RealTime;
 import io.raftkv.application.port.log.LeaseRenewer;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.ReplicatedState;
@@ -58,7 +59,7 @@ final class StoreQuotaTest {
             new ReadGate(ReadBarrier.ALONE),
             machine,
             new NoCache(),
-            clock,
+            RealTime.environment(clock),
             QUOTA_BYTES,
             LeaseRenewer.NONE);
     opened.open();

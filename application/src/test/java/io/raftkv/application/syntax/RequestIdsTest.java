@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.raftkv.application.trace.RequestTrace;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,7 +17,7 @@ final class RequestIdsTest {
   private static final String TRACEPARENT =
       "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
-  private final RequestIds ids = new RequestIds();
+  private final RequestIds ids = new RequestIds(ThreadLocalRandom.current());
 
   @Test
   void idsFromTheClientAreFollowed() {
@@ -43,7 +44,7 @@ final class RequestIdsTest {
     assertFalse(one.isFromClient());
     assertNull(one.parent());
     assertNotEquals(one.requestId(), ids.choose(null, null).requestId());
-    assertNotEquals(one.requestId(), new RequestIds().next());
+    assertNotEquals(one.requestId(), new RequestIds(ThreadLocalRandom.current()).next());
   }
 
   /** Each of these texts would corrupt a log line or the head of a response. */

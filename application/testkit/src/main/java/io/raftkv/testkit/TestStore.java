@@ -19,6 +19,7 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.testkit.access.AccessUseCases;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.Executors;
@@ -79,7 +80,13 @@ public final class TestStore implements AutoCloseable {
     var _ = thread.scheduleAtFixedRate(leaseClock::tick, period, period, TimeUnit.MILLISECONDS);
     store =
         new ReplicatedStore(
-            groupCommit, gate, machine, new Uncached(), clock, Long.MAX_VALUE, leaseClock);
+            groupCommit,
+            gate,
+            machine,
+            new Uncached(),
+            RealTime.environment(clock),
+            Long.MAX_VALUE,
+            leaseClock);
     watches =
         new WatchHub(machine, gate, store::isOpen, thread, WatchObserver.NONE, System::nanoTime);
     publication.onPublished(watches::published);

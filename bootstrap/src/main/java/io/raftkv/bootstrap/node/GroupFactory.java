@@ -20,6 +20,7 @@ import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.group.GroupOptions;
 import io.raftkv.application.log.CommitOptions;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.log.Replication;
 import io.raftkv.application.shard.ShardServer;
@@ -52,7 +53,6 @@ import jakarta.inject.Singleton;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +91,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
   private final WalMeters log;
   private final ConnectionMonitor connections;
   private final Optional<NodeTls> tls;
-  private final InstantSource clock;
+  private final Environment environment;
   private final ScheduledExecutorService watching =
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().name("raftkv-watch").daemon().unstarted(task));
@@ -109,7 +109,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
       WalMeters log,
       ConnectionMonitor connections,
       Optional<NodeTls> tls,
-      InstantSource clock,
+      Environment environment,
       Lazy<NodeState> status,
       LatestCondition condition) {
     this.configuration = configuration;
@@ -120,7 +120,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
     this.log = log;
     this.connections = connections;
     this.tls = tls;
-    this.clock = clock;
+    this.environment = environment;
     this.status = status;
     this.condition = condition;
     this.guard = new HeapGuard(configuration);
@@ -145,7 +145,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             options(retention(), configuration.value(Settings.WAL_BATCH_BYTES)),
             inCluster ? _ -> raft() : this::standalone,
             cache,
-            clock,
+            environment,
             watching,
             meters);
     group.observe(guard);
@@ -172,7 +172,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             this,
             peers == null ? ShardTransport.NONE : peers,
             hostThreads(),
-            System::nanoTime,
+            environment.scheduler()::nanoTime,
             new Log4jServerLog());
     if (peers != null) {
       peers.receive(new ShardServer(host, new RangeFeedServer(host, watching))::answer);
@@ -200,7 +200,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
                 Math.min(configuration.value(Settings.WAL_BATCH_BYTES), SHARD_BATCH_BYTES)),
             _ -> raft(shard, initialMembers),
             new NoPointReadCache(),
-            clock,
+            environment,
             watching,
             new WatchMeters(registry));
     group.observe(guard);
@@ -224,7 +224,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
         new MemberSnapshots(data, keys, configuration.value(Settings.SNAPSHOT_EVERY), log),
         new StorageBatchCodec(),
         RaftMeters.ofShard(registry, log),
-        clock);
+        environment.clock());
   }
 
   private static String nameOf(long shard) {
@@ -306,8 +306,9 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             NodeVersion.current(),
             state,
             this::obstacle,
-            condition::latest),
-        clock);
+            condition::latest,
+            environment.scheduler()::nanoTime),
+        environment.clock());
   }
 
   /** Returns the code of the reason why the node is not ready; null if it is. */
@@ -326,7 +327,7 @@ public final class GroupFactory implements ReplicaFactory, AutoCloseable {
             new MemberSnapshots(data, keys, configuration.value(Settings.SNAPSHOT_EVERY), log),
             new StorageBatchCodec(),
             new RaftMeters(registry, log),
-            clock);
+            environment.clock());
     RaftMeters.bind(registry, group);
     return group;
   }

@@ -2,13 +2,11 @@ package io.raftkv.bootstrap.node;
 
 import dagger.Lazy;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.raftkv.application.api.admin.NodeStatus;
 import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.health.HealthEvaluator;
 import io.raftkv.application.health.HealthMonitor;
 import io.raftkv.application.health.ReadWarmup;
-import io.raftkv.application.health.Readiness;
 import io.raftkv.application.lease.LeaseExpirer;
 import io.raftkv.application.shard.host.ReplicaHost;
 import io.raftkv.application.shard.routing.AuthStatePropagator;
@@ -157,7 +155,7 @@ final class PeriodicTasks {
     every(UPKEEP, upkeep::lookAfter);
     every(KEY_USE, upkeep::noteUse);
     encryption.period().ifPresent(period -> every(period, keys, encryption::look));
-    schedule.ifPresent(due -> every(BACKUPS, backups, () -> backUp(due)));
+    schedule.ifPresent(due -> every(BACKUPS, backups, () -> due.tick(status.status().notReady())));
     if (!configuration.value(Settings.JOIN_ADDR).isEmpty()) {
       JoinClient request = JoinClient.of(group.replication(), configuration, tls);
       every(
@@ -196,19 +194,6 @@ final class PeriodicTasks {
   private void sweepAll() {
     sweep(group);
     shards.shards().forEach(PeriodicTasks::sweep);
-  }
-
-  /**
-   * Takes a backup if it is due, while the node is ready and knows all acknowledged writes, or has
-   * lost its leader.
-   */
-  private void backUp(BackupSchedule due) {
-    NodeStatus.NotReady why = status.status().notReady();
-    if (why == null || why.code().equals(Readiness.NO_LEADER)) {
-      due.takeIfDue(why == null);
-    } else {
-      due.refuseRequests("the node is not ready (" + why.code() + ")");
-    }
   }
 
   private static void sweep(Group group) {

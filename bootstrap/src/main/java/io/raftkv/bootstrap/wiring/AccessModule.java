@@ -22,6 +22,7 @@ import io.raftkv.application.api.auth.Roles;
 import io.raftkv.application.api.auth.Sessions;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.auth.AuditLog;
 import io.raftkv.application.port.auth.AuthObserver;
 import io.raftkv.application.port.auth.Tokens;
@@ -93,10 +94,11 @@ final class AccessModule {
       PermittedWatches watches,
       AuditLog audit,
       AuthObserver observer,
-      InstantSource clock) {
+      Environment environment) {
     StoreProvider stores = caller -> metered.around(groups.forCaller(caller));
     if (soleKey.isPresent()) {
-      return new SingleKeyAuth(soleKey.get(), new NoAuth(stores, watches, audit));
+      return new SingleKeyAuth(
+          soleKey.get(), new NoAuth(stores, watches, audit, environment.scheduler()));
     }
     Function<Boolean, AccessControl> demanding =
         always ->
@@ -111,7 +113,7 @@ final class AccessModule {
                 watches,
                 audit,
                 observer,
-                clock);
+                environment);
     return TransitionSettings.allowsAnonymous(configuration)
         ? new OptionalAuth(
             demanding.apply(true), demanding.apply(false), stateMachine::directory, observer)
@@ -146,7 +148,7 @@ final class AccessModule {
       AuthStore directory,
       LazyPasswordHasher passwords,
       AuthObserver observer,
-      InstantSource clock) {
+      Environment environment) {
     return new SessionService(
         directory,
         passwords,
@@ -154,7 +156,7 @@ final class AccessModule {
         new AttemptBuckets(System::nanoTime),
         observer,
         configuration.value(Settings.TOKEN_EXPIRY),
-        clock);
+        environment);
   }
 
   @Provides
@@ -164,14 +166,14 @@ final class AccessModule {
       LazyPasswordHasher passwords,
       ApiKeyUsage keyUse,
       ReplicaHost shards,
-      InstantSource clock) {
-    return new AccountService(directory, passwords, keyUse, shards.tenants(), clock);
+      Environment environment) {
+    return new AccountService(directory, passwords, keyUse, shards.tenants(), environment);
   }
 
   @Provides
   @Singleton
-  static Roles roles(AuthStore directory, InstantSource clock) {
-    return new RoleService(directory, clock);
+  static Roles roles(AuthStore directory, Environment environment) {
+    return new RoleService(directory, environment);
   }
 
   /** Provides the creator of the first admin; empty if authentication is disabled. */
@@ -184,7 +186,7 @@ final class AccessModule {
       GroupCommit groupCommit,
       LazyPasswordHasher passwords,
       Cluster cluster,
-      InstantSource clock) {
+      Environment environment) {
     return configuration.value(Settings.AUTH_ENABLED)
         ? Optional.of(
             new AdminBootstrap(
@@ -197,7 +199,7 @@ final class AccessModule {
                     given(configuration.value(Settings.ADMIN_KEY)),
                     configuration.value(Settings.RESET_ADMIN)),
                 () -> cluster.leadership().isLeader(),
-                clock))
+                environment))
         : Optional.empty();
   }
 

@@ -12,6 +12,7 @@ import io.raftkv.application.backup.RetentionPolicy;
 import io.raftkv.application.backup.StoreBackups;
 import io.raftkv.application.backup.StoreIdentity;
 import io.raftkv.application.log.GroupCommit;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.backup.BackupStore;
 import io.raftkv.bootstrap.backup.BackupLogger;
 import io.raftkv.bootstrap.backup.VerifiedFormat;
@@ -49,7 +50,7 @@ final class BackupModule {
       StateMachine stateMachine,
       GroupCommit groupCommit,
       Cluster cluster,
-      InstantSource clock,
+      Environment environment,
       Optional<BackupMeters> meters) {
     Optional<BackupLocation> address = configuration.value(BackupSettings.TO);
     if (address.isEmpty() || meters.isEmpty()) {
@@ -64,14 +65,17 @@ final class BackupModule {
             new RetentionPolicy(
                 Math.toIntExact(configuration.value(BackupSettings.KEEP)),
                 Math.toIntExact(configuration.value(BackupSettings.KEEP_DAYS))),
-            clock,
-            new StoreIdentity(() -> stateMachine.view().storeId(), groupCommit::submit));
+            environment,
+            new StoreIdentity(
+                () -> stateMachine.view().storeId(),
+                groupCommit::submit,
+                environment.secureRandom()));
     Duration every = configuration.value(BackupSettings.EVERY);
     return Optional.of(
         new BackupSchedule(
             backups,
             every,
-            clock,
+            environment,
             () -> cluster.leadership().isLeader(),
             new BackupLogger(place.describe(), meters.get()),
             IoReason::of));

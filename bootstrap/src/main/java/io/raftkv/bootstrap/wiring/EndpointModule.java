@@ -25,6 +25,7 @@ import io.raftkv.application.api.auth.Sessions;
 import io.raftkv.application.backup.BackupSchedule;
 import io.raftkv.application.budget.ByteBudget;
 import io.raftkv.application.budget.ResponseBudget;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.auth.RateLimiter;
 import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.bootstrap.config.Configuration;
@@ -86,9 +87,10 @@ interface EndpointModule {
       Shards shards,
       ResponseBudget answers,
       Configuration configuration,
-      InstantSource clock) {
+      InstantSource clock,
+      Environment environment) {
     return new UseCases(
-        new AdmissionControl(access, limiter),
+        new AdmissionControl(access, limiter, environment.scheduler()),
         sessions,
         accounts,
         roles,
@@ -105,9 +107,12 @@ interface EndpointModule {
 
   @Provides
   @Singleton
-  static ResponseBudget answers(HeapBudget heap, MeterRegistry registry) {
+  static ResponseBudget answers(HeapBudget heap, MeterRegistry registry, Environment environment) {
     ResponseBudget budget =
-        new ResponseBudget(heap.answerBytes(), heap.largestAnswerBytes(HeapBudget.spareBytes()));
+        new ResponseBudget(
+            heap.answerBytes(),
+            heap.largestAnswerBytes(HeapBudget.spareBytes()),
+            environment.scheduler());
     ResponseMeters.bind(registry, budget);
     return budget;
   }

@@ -5,6 +5,7 @@ import dagger.Provides;
 import io.raftkv.application.group.Group;
 import io.raftkv.application.log.GroupCommit;
 import io.raftkv.application.log.ReadGate;
+import io.raftkv.application.port.Environment;
 import io.raftkv.application.port.PointReadCache;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.Replication;
@@ -12,8 +13,10 @@ import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.bootstrap.config.Configuration;
 import io.raftkv.bootstrap.config.HeapBudget;
 import io.raftkv.bootstrap.node.GroupFactory;
+import io.raftkv.bootstrap.time.SystemScheduler;
 import io.raftkv.domain.state.StateMachine;
 import jakarta.inject.Singleton;
+import java.time.InstantSource;
 
 /** The group that holds all keys and the users, and its parts for those who need only one. */
 @Module
@@ -58,5 +61,11 @@ interface GroupModule {
   @Provides
   static ReplicatedStore store(Group group) {
     return group.store();
+  }
+
+  @Provides
+  @Singleton
+  static Environment environment(InstantSource clock) {
+    return SystemScheduler.environment(clock);
   }
 }

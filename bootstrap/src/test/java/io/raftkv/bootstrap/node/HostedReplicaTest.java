@@ -31,6 +31,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.testkit.LoopbackPort;
+import io.raftkv.testkit.time.RealTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,7 +128,7 @@ final class HostedReplicaTest {
                 RaftMeters.ofShard(registry, meters),
                 InstantSource.system()),
         new NoPointReadCache(),
-        InstantSource.system(),
+        RealTime.environment(InstantSource.system()),
         watching,
         new WatchMeters(registry));
   }

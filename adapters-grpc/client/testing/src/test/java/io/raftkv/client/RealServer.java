@@ -22,6 +22,7 @@ import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.ScriptedShards;
 import io.raftkv.testkit.TestStore;
 import io.raftkv.testkit.access.AccessUseCases;
+import io.raftkv.testkit.time.RealTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,7 +84,7 @@ final class RealServer implements AutoCloseable {
     return GrpcEndpoint.start(
         new GrpcOptions(host, port, 1 << 20, 4096, 1_000, tls),
         new UseCases(
-            new AdmissionControl(access.access(), RateLimiter.NONE),
+            new AdmissionControl(access.access(), RateLimiter.NONE, RealTime.SCHEDULER),
             access.sessions(),
             access.accounts(),
             access.roles(),
@@ -94,7 +95,7 @@ final class RealServer implements AutoCloseable {
             shards,
             new Deadlines(clock),
             SlowRequests.NONE,
-            new ResponseBudget(64 << 20, 64 << 20),
+            new ResponseBudget(64 << 20, 64 << 20, RealTime.SCHEDULER),
             new ByteBudget(64 << 20)),
         (method, _, _) -> calls.add(port + " " + method),
         Runnable::run);

@@ -16,6 +16,7 @@ import io.raftkv.application.syntax.RequestIds;
 import io.raftkv.application.trace.RequestTrace;
 import java.net.InetSocketAddress;
 import java.util.Locale;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.apache.logging.log4j.CloseableThreadContext;
@@ -40,7 +41,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
   private final GrpcObserver observer;
   private final SlowRequests slow;
   private final Predicate<String> lasting;
-  private final RequestIds ids = new RequestIds();
+  private final RequestIds ids = new RequestIds(ThreadLocalRandom.current());
 
   /**
    * Creates a meter that has seen no call.

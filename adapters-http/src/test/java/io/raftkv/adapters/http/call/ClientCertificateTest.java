@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -129,7 +130,8 @@ final class ClientCertificateTest {
                 0),
             handler,
             handler,
-            new ParseErrorHandler(new RequestIds(), (status, bytes, id, peer) -> {}, ""));
+            new ParseErrorHandler(
+                new RequestIds(ThreadLocalRandom.current()), (status, bytes, id, peer) -> {}, ""));
     try (RawHttp http =
         new RawHttp(listener.address(), authority == null ? null : authority.context(client))) {
       assertEquals(200, http.call("GET", "/", new byte[0]).status());

@@ -61,7 +61,7 @@ final class RemoteImageReader implements OwnedKeys {
       LocalReplicas groups, Shard shard, ReadConsistency consistency) {
     CompletableFuture<@Nullable OwnedKeys> image = CompletableFuture.completedFuture(null);
     for (String address : groups.distant().addresses(shard)) {
-      Holder holder = new Holder(groups, shard, address, UUID.randomUUID());
+      Holder holder = new Holder(groups, shard, address, groups.environment().newId());
       CompletableFuture<@Nullable OwnedKeys> before = image;
       image =
           before.<@Nullable OwnedKeys>thenCompose(

@@ -18,8 +18,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 
 /** Snapshots and backups over all groups. A backup is one snapshot of all keys and the table. */
 public final class ShardedSnapshots implements Snapshots {
@@ -74,7 +72,8 @@ public final class ShardedSnapshots implements Snapshots {
               if (reply instanceof BackupReply.Opened opened && !hasAllKeysSince(attempt)) {
                 discard(opened);
                 // This may be the thread of the snapshots, and the executor may run tasks in place.
-                return CompletableFuture.supplyAsync(this::write);
+                return CompletableFuture.supplyAsync(
+                    this::write, groups.environment().scheduler().pool());
               }
               return CompletableFuture.completedFuture(reply);
             });
@@ -100,17 +99,16 @@ public final class ShardedSnapshots implements Snapshots {
       try (ConsistentCut cut = new ConsistentCut(groups)) {
         return write(cut);
       } catch (ConsistentCut.Missed e) {
-        endNanos = isFirst ? System.nanoTime() + PATIENCE.toNanos() : endNanos;
-        if (System.nanoTime() - endNanos > 0) {
+        endNanos = isFirst ? groups.nanoTime() + PATIENCE.toNanos() : endNanos;
+        if (groups.nanoTime() - endNanos > 0) {
           return new BackupReply.Failed(e.getMessage() + "; see kvcli shard list, and try again");
         }
       } catch (RejectedExecutionException stopping) {
         return new BackupReply.Refused(Refusal.SHUTTING_DOWN);
       }
       // The pause is random, because two backups at once end each other's lull.
-      long pause = ThreadLocalRandom.current().nextLong(PAUSE_MILLIS);
-      var _ =
-          new CompletableFuture<>().completeOnTimeout(true, pause, TimeUnit.MILLISECONDS).join();
+      long pause = groups.environment().random().nextLong(PAUSE_MILLIS);
+      var _ = groups.environment().scheduler().after(Duration.ofMillis(pause)).join();
     }
   }
 

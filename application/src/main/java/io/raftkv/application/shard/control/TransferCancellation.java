@@ -15,6 +15,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
 import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardCommand;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,8 +82,10 @@ final class TransferCancellation {
       return earlier.copy();
     }
     attempt(shard, answer, 0);
-    return answer
-        .completeOnTimeout(new Reply.Pending(shard.id()), ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+    return groups
+        .environment()
+        .scheduler()
+        .completeOnTimeout(answer, new Reply.Pending(shard.id()), Duration.ofMillis(ANSWER_MILLIS))
         .copy();
   }
 

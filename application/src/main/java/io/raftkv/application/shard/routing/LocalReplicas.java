@@ -1,6 +1,7 @@
 package io.raftkv.application.shard.routing;
 
 import io.raftkv.application.group.Group;
+import io.raftkv.application.port.Environment;
 import io.raftkv.domain.shard.ShardMap;
 import java.util.concurrent.ScheduledExecutorService;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,16 @@ public interface LocalReplicas {
 
   /** Returns the size of the largest entry in the log of a shard, by this node's settings. */
   int entryBytesMax();
+
+  /** Returns this node's time and random numbers. */
+  default Environment environment() {
+    return first().environment();
+  }
+
+  /** Returns the time of this node's monotonic clock. */
+  default long nanoTime() {
+    return environment().scheduler().nanoTime();
+  }
 
   /** Returns the table of shards as this node knows it now. */
   default ShardMap map() {

@@ -4,7 +4,6 @@ import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.kv.KvRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -18,15 +17,16 @@ public final class RetryBudget {
   private static final long PAUSE_NANOS_MAX = 50_000_000;
 
   private final LocalReplicas groups;
-  private final long beganNanos = System.nanoTime();
+  private final long beganNanos;
 
   public RetryBudget(LocalReplicas groups) {
     this.groups = groups;
+    this.beganNanos = groups.nanoTime();
   }
 
   /** Returns the time until the deadline; negative after it. */
   Duration left() {
-    return groups.first().commit().deadline().minusNanos(System.nanoTime() - beganNanos);
+    return groups.first().commit().deadline().minusNanos(groups.nanoTime() - beganNanos);
   }
 
   /** Makes attempts until one finds its keys, and returns the reply to the last one. */
@@ -50,14 +50,14 @@ public final class RetryBudget {
 
   /** Pauses for a random time, so that transactions which were in each other's way part. */
   private CompletableFuture<?> pause() {
-    long longest = Math.min(PAUSE_NANOS + (System.nanoTime() - beganNanos) / 8, PAUSE_NANOS_MAX);
+    long longest = Math.min(PAUSE_NANOS + (groups.nanoTime() - beganNanos) / 8, PAUSE_NANOS_MAX);
     CompletableFuture<?> due = new CompletableFuture<>();
     var _ =
         groups
             .waiting()
             .schedule(
                 () -> due.complete(null),
-                ThreadLocalRandom.current().nextLong(longest / 4, longest),
+                groups.environment().random().nextLong(longest / 4, longest),
                 TimeUnit.NANOSECONDS);
     return due;
   }

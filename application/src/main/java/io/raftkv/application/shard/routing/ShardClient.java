@@ -115,7 +115,7 @@ public final class ShardClient {
                 return;
               }
               Long since = silentNanos.get(address);
-              if (since != null && System.nanoTime() - since < SHUNNED.toNanos()) {
+              if (since != null && groups.nanoTime() - since < SHUNNED.toNanos()) {
                 silent.add(address);
               } else {
                 nodes.add(known != null && id.equals(known.leaderId()) ? 0 : nodes.size(), address);
@@ -202,7 +202,7 @@ public final class ShardClient {
           .thenCompose(
               reply -> {
                 if (reply instanceof ShardResponse.NoResponse lost) {
-                  silentNanos.put(address, System.nanoTime());
+                  silentNanos.put(address, groups.nanoTime());
                   inDoubt = lost.mayBeDone() && writes() ? lost : inDoubt;
                 }
                 return goesOn(reply)

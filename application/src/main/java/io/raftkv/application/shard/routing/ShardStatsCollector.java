@@ -96,7 +96,7 @@ public final class ShardStatsCollector {
           StoreStatistics now = group.store().statistics();
           rates.merge(
               id,
-              new Rates(System.nanoTime(), now.gets(), now.puts() + now.deletes(), 0, 0),
+              new Rates(groups.nanoTime(), now.gets(), now.puts() + now.deletes(), 0, 0),
               Rates::then);
         });
     var _ = refresh();
@@ -107,7 +107,7 @@ public final class ShardStatsCollector {
    * that takes a write can refuse it. Call this method several times a second.
    */
   public void limitWrites() {
-    long now = System.nanoTime();
+    long now = groups.nanoTime();
     Map<Long, Group> own = own();
     Map<Long, Long> bytes = new HashMap<>();
     own.forEach((id, group) -> bytes.put(id, group.stateMachine().bytes()));
@@ -156,7 +156,7 @@ public final class ShardStatsCollector {
 
   /** Asks all nodes that answer. The future completes when their reports count. */
   CompletableFuture<Void> refresh() {
-    long now = System.nanoTime();
+    long now = groups.nanoTime();
     List<CompletableFuture<?>> asked = new ArrayList<>();
     List<Member> members = members();
     reports.keySet().retainAll(members.stream().map(Member::id).toList());
@@ -184,7 +184,7 @@ public final class ShardStatsCollector {
   }
 
   private synchronized void combine() {
-    long now = System.nanoTime();
+    long now = groups.nanoTime();
     note(groups.distant().nodeId(), report(), now);
     Map<Long, ShardStats> all = new HashMap<>();
     reports.forEach(

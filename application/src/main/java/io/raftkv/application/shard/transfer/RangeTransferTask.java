@@ -308,7 +308,7 @@ final class RangeTransferTask {
     while (attempt
         .submit(group, number -> new ShardCommand.Discard(number, range, KEYS_PER_STEP))
         .hasMore()) {
-      TransferEpoch.rest(Duration.ofMillis(1)); // other writes of the group come first
+      attempt.rest(Duration.ofMillis(1)); // other writes of the group come first
     }
   }
 }

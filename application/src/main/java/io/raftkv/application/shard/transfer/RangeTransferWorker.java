@@ -63,7 +63,7 @@ public final class RangeTransferWorker {
     this.settling = settling;
     this.groups = groups;
     this.log = log;
-    this.turns = new TransferQueue(settling);
+    this.turns = new TransferQueue(settling, groups.environment().scheduler());
   }
 
   /** Moves what has to move now, one shard after the other. Blocks. */
@@ -90,7 +90,7 @@ public final class RangeTransferWorker {
                 .filter(shard -> shard.attempt() == 0 && led(shard.source()) != null)
                 .map(Shard::id)
                 .toList());
-    pausedNanos.values().removeIf(at -> System.nanoTime() - at >= settling.toNanos());
+    pausedNanos.values().removeIf(at -> groups.nanoTime() - at >= settling.toNanos());
     for (Shard shard : shards()) {
       long id = shard.id();
       if (!shard.isLive() && led(0) != null && age(shard) > RequestLimits.STANDARD.idleMillis()) {
@@ -99,7 +99,7 @@ public final class RangeTransferWorker {
       LocalShard source = groups.map().hasTurn(shard) ? led(shard.source()) : null;
       if (source == null && shard.isMoving() && shard.attempt() > 0) {
         // A new leader pauses, so that a cancellation which has waited for a quorum comes first.
-        pausedNanos.put(id, System.nanoTime());
+        pausedNanos.put(id, groups.nanoTime());
       }
       if (source != null && isDue(shard, source)) {
         begin(threads, moving, id, () -> look(shard, source));
@@ -143,7 +143,7 @@ public final class RangeTransferWorker {
   private void look(Shard shard, LocalShard source) throws InterruptedException {
     try {
       if (serves(source, shard) && groups.map().followsAnother(shard) && !mayOvertake()) {
-        pausedNanos.put(shard.id(), System.nanoTime());
+        pausedNanos.put(shard.id(), groups.nanoTime());
       } else if (shard.attempt() > 0 || hasFormed(shard)) {
         if (serves(source, shard)) {
           turns.take(shard);
@@ -152,7 +152,7 @@ public final class RangeTransferWorker {
       }
     } catch (RangeTransferTask.Stopped | CompletionException e) {
       if (isUnderWay(shard)) {
-        pausedNanos.put(shard.id(), System.nanoTime());
+        pausedNanos.put(shard.id(), groups.nanoTime());
         log.accept("shard " + shard.id() + " waits for another attempt: " + e.getMessage());
       }
     } finally {
@@ -211,7 +211,7 @@ public final class RangeTransferWorker {
     if (target(shard).holds(shard.range()).join().refusal() == null) {
       return true;
     }
-    long now = System.nanoTime();
+    long now = groups.nanoTime();
     if (now - formingNanos.computeIfAbsent(shard.id(), _ -> now) > FORMING.toNanos()) {
       List<Shard> splits = new ArrayList<>(groups.map().dependents(shard));
       splits.add(shard);
@@ -244,7 +244,7 @@ public final class RangeTransferWorker {
         () ->
             led(source.id()) != null && isUnderWay(shard) && nodesOf(shard.target()).equals(nodes);
     ShardHandle first = LocalShard.first(groups);
-    TransferEpoch ofTable = TransferEpoch.fixed(0, mayGoOn);
+    TransferEpoch ofTable = TransferEpoch.fixed(0, mayGoOn, groups.environment().scheduler());
     ofTable.check(); // the next step could begin a merge again that was cancelled during the wait
     long number =
         ofTable
@@ -259,7 +259,13 @@ public final class RangeTransferWorker {
       throw new RangeTransferTask.Stopped("the group does not take the users");
     }
     TransferEpoch attempt =
-        new TransferEpoch(first, shard.id(), number, mayGoOn, () -> turns.extend(shard));
+        new TransferEpoch(
+            first,
+            shard.id(),
+            number,
+            mayGoOn,
+            () -> turns.extend(shard),
+            groups.environment().scheduler());
     attempt.check();
     new RangeTransferTask(source, target, shard, attempt).run();
     boolean ends = shard.move().back();
@@ -294,7 +300,9 @@ public final class RangeTransferWorker {
   private void tidy(LocalShard place) throws InterruptedException {
     long id = place.id();
     StateMachine state = place.group().stateMachine();
-    TransferEpoch attempt = TransferEpoch.fixed(state.territory().attempt(), () -> led(id) != null);
+    TransferEpoch attempt =
+        TransferEpoch.fixed(
+            state.territory().attempt(), () -> led(id) != null, groups.environment().scheduler());
     if (groups.first().readGate().whenReadable(ReadConsistency.LINEARIZABLE).join().refusal()
         != null) {
       return;

@@ -2,6 +2,7 @@ package io.raftkv.application.shard.transfer;
 
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.api.WriteReply;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.shard.routing.ShardHandle;
 import io.raftkv.application.shard.transfer.RangeTransferTask.Stopped;
 import io.raftkv.domain.command.Command;
@@ -29,6 +30,7 @@ final class TransferEpoch {
   private final long shard;
   private final BooleanSupplier mayGoOn;
   private final Runnable progress;
+  private final Scheduler scheduler;
   private long number;
 
   /**
@@ -43,7 +45,9 @@ final class TransferEpoch {
       long shard,
       long number,
       BooleanSupplier mayGoOn,
-      Runnable progress) {
+      Runnable progress,
+      Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.table = table;
     this.shard = shard;
     this.number = number;
@@ -52,8 +56,8 @@ final class TransferEpoch {
   }
 
   /** Returns an attempt that keeps its number, and stops at the first step that is refused. */
-  static TransferEpoch fixed(long number, BooleanSupplier mayGoOn) {
-    return new TransferEpoch(null, 0, number, mayGoOn, () -> {});
+  static TransferEpoch fixed(long number, BooleanSupplier mayGoOn, Scheduler scheduler) {
+    return new TransferEpoch(null, 0, number, mayGoOn, () -> {}, scheduler);
   }
 
   /** Submits the step for the present number until it is done. All steps can be repeated. */
@@ -122,7 +126,7 @@ final class TransferEpoch {
     }
   }
 
-  static void rest(Duration time) throws InterruptedException {
-    Thread.sleep(time);
+  void rest(Duration time) throws InterruptedException {
+    scheduler.sleep(time);
   }
 }

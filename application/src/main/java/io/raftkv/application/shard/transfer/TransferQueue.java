@@ -1,5 +1,6 @@
 package io.raftkv.application.shard.transfer;
 
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.domain.shard.Shard;
 import java.time.Duration;
 import java.util.HashMap;
@@ -12,6 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * move that makes no progress loses its turn. Thread-safe.
  */
 final class TransferQueue {
+  private final Scheduler scheduler;
   private final long idleNanos;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition freed = lock.newCondition();
@@ -20,7 +22,8 @@ final class TransferQueue {
   private record Ticket(long shard, long endNanos) {}
 
   /** Creates turns that end after this time without progress. */
-  TransferQueue(Duration idle) {
+  TransferQueue(Duration idle, Scheduler scheduler) {
+    this.scheduler = scheduler;
     this.idleNanos = idle.toNanos();
   }
 
@@ -29,7 +32,7 @@ final class TransferQueue {
     lock.lock();
     try {
       for (long left = nanosLeft(shard); left > 0; left = nanosLeft(shard)) {
-        var _ = freed.awaitNanos(left);
+        scheduler.await(freed, Duration.ofNanos(left));
       }
       extend(shard);
     } finally {
@@ -39,14 +42,14 @@ final class TransferQueue {
 
   private long nanosLeft(Shard shard) {
     Ticket turn = turns.get(shard.partner());
-    return turn == null ? 0 : turn.endNanos() - System.nanoTime();
+    return turn == null ? 0 : turn.endNanos() - scheduler.nanoTime();
   }
 
   /** Notes that the move has made progress. */
   void extend(Shard shard) {
     lock.lock();
     try {
-      turns.put(shard.partner(), new Ticket(shard.id(), System.nanoTime() + idleNanos));
+      turns.put(shard.partner(), new Ticket(shard.id(), scheduler.nanoTime() + idleNanos));
     } finally {
       lock.unlock();
     }

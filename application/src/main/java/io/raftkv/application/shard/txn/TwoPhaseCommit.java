@@ -56,7 +56,7 @@ import org.jspecify.annotations.Nullable;
  * @param <R> the type of the reply
  */
 public final class TwoPhaseCommit<R> {
-  private final UUID id = UUID.randomUUID();
+  private final UUID id;
   private final LocalReplicas groups;
   private final RequestContext sender;
   private final TransactionCounts counts;
@@ -74,6 +74,7 @@ public final class TwoPhaseCommit<R> {
       TransactionCounts counts,
       WriteRoute route,
       KvRequest.Write<R> call) {
+    this.id = groups.environment().newId();
     this.groups = groups;
     this.sender = sender;
     this.counts = counts;

@@ -33,10 +33,10 @@ public final class TxnPause {
   public TxnPause(LocalReplicas groups, List<Shard> shards) {
     places.add(LocalShard.first(groups));
     shards.forEach(shard -> places.add(ShardLocator.ownGroup(shard, groups)));
-    long end = System.nanoTime() + DRAINING.toNanos();
+    long end = groups.nanoTime() + DRAINING.toNanos();
     atStart =
         new RetryBudget(groups)
-            .repeat(() -> pause(LONGEST), now -> !isQuiet(now) && System.nanoTime() - end < 0)
+            .repeat(() -> pause(LONGEST), now -> !isQuiet(now) && groups.nanoTime() - end < 0)
             .join();
   }
 

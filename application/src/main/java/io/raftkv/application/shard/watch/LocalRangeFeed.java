@@ -46,7 +46,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   private long passed = Long.MAX_VALUE; // the moves up to this revision have been reported
   private long request;
   private long directoryRevision;
-  private long ledNanos = System.nanoTime(); // when the replica last had a leader
+  private long ledNanos; // when the replica last had a leader
   private boolean ended;
 
   /**
@@ -62,6 +62,7 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
       WatchPermit permit,
       Reader reader) {
     this.place = place;
+    this.ledNanos = place.groups().nanoTime();
     this.state = place.group().stateMachine();
     this.journal = state.territory().journal();
     this.watching = watching;
@@ -258,8 +259,8 @@ final class LocalRangeFeed implements RangeFeed, Watcher, WatchPermit {
   private void checkLeader() {
     if (ShardLocator.takesPart(place.group())
         && place.group().replication().log().obstacle() != Refusal.NO_LEADER) {
-      ledNanos = System.nanoTime();
-    } else if (System.nanoTime() - ledNanos > CUT_OFF.toNanos()) {
+      ledNanos = place.groups().nanoTime();
+    } else if (place.groups().nanoTime() - ledNanos > CUT_OFF.toNanos()) {
       end(new WatchSignal.Refused(Refusal.NO_LEADER));
     }
   }

@@ -12,7 +12,6 @@ import io.raftkv.domain.mvcc.KeyChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * ones only with memory from the {@link FetchBudget}.
  */
 final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
-  private final long id = ThreadLocalRandom.current().nextLong();
+  private final long id;
   private final ShardedWatch whole;
   private final Function<FeedRequest, CompletableFuture<ShardResponse>> host;
   private final Reader reader;
@@ -36,6 +35,7 @@ final class RemoteFeed implements RangeFeed, FetchBudget.Holder {
       ShardedWatch whole,
       Function<FeedRequest, CompletableFuture<ShardResponse>> host,
       Reader reader) {
+    this.id = whole.groups.environment().random().nextLong();
     this.whole = whole;
     this.host = host;
     this.reader = reader;

@@ -31,7 +31,7 @@ final class ReplicaSelector {
   private final Set<String> asked = new HashSet<>(); // in this round
   private String last = HERE;
   private int rounds;
-  private long beganNanos = System.nanoTime();
+  private long beganNanos;
   private boolean hasFound;
   private boolean wasMissing; // whether the table lacked the shard in the last round
   private WatchSignal.@Nullable Compacted compacted; // in this round
@@ -51,6 +51,7 @@ final class ReplicaSelector {
 
   ReplicaSelector(ShardedWatch whole, long id, Listener seeker) {
     this.whole = whole;
+    this.beganNanos = whole.groups.nanoTime();
     this.id = id;
     this.seeker = seeker;
   }
@@ -84,7 +85,7 @@ final class ReplicaSelector {
       seeker.giveUp(compacted);
     } else if (isMissing && wasMissing) {
       seeker.giveUp(WatchSignal.Compacted.OVER_SHARDS);
-    } else if (System.nanoTime() - beganNanos > whole.patience().toNanos()) {
+    } else if (whole.groups.nanoTime() - beganNanos > whole.patience().toNanos()) {
       seeker.giveUp(
           new WatchSignal.Refused(
               refusal == Refusal.OVERLOADED ? Refusal.OVERLOADED : Refusal.NO_LEADER));
@@ -130,7 +131,7 @@ final class ReplicaSelector {
     }
     if (hasFound) {
       hasFound = false;
-      beganNanos = System.nanoTime();
+      beganNanos = whole.groups.nanoTime();
     }
     whole.after(PAUSE, this::next);
   }

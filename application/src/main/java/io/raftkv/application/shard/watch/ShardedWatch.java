@@ -60,7 +60,7 @@ final class ShardedWatch implements Watch, Executor {
   private boolean awaitsDirectory;
   private long requests; // for progress
   private long answered;
-  private long toldNanos = System.nanoTime();
+  private long toldNanos;
   private boolean owesPause;
   private boolean ended;
 
@@ -72,6 +72,7 @@ final class ShardedWatch implements Watch, Executor {
       WatchPermit permit,
       Watcher watcher) {
     this.groups = groups;
+    this.toldNanos = groups.nanoTime();
     this.watching = watching;
     this.fetches = fetches;
     this.query = query;
@@ -206,7 +207,7 @@ final class ShardedWatch implements Watch, Executor {
     }
     if (departures.isEmpty() && stays.stream().allMatch(ShardSubscription::awaitsKeys)) {
       end(WatchSignal.Compacted.OVER_SHARDS); // the token has left out a group
-    } else if (Duration.ofNanos(System.nanoTime() - toldNanos).compareTo(query.progressInterval())
+    } else if (Duration.ofNanos(groups.nanoTime() - toldNanos).compareTo(query.progressInterval())
             >= 0
         && stays.stream().noneMatch(ShardSubscription::isUnproven)
         && isReady()) {
@@ -311,7 +312,7 @@ final class ShardedWatch implements Watch, Executor {
     }
     owesPause = true;
     if (divided) {
-      toldNanos = System.nanoTime();
+      toldNanos = groups.nanoTime();
     }
     if (stays.size() == 1 && departures.isEmpty()) {
       watcher.next(signal);

@@ -1,15 +1,14 @@
 package io.raftkv.application.shard.watch;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import io.raftkv.application.api.watch.Watch;
 import io.raftkv.application.api.watch.WatchQuery;
 import io.raftkv.application.api.watch.Watcher;
+import io.raftkv.application.port.Scheduler;
 import io.raftkv.application.shard.routing.LocalReplicas;
 import io.raftkv.application.watch.PermittedWatches;
 import io.raftkv.application.watch.WatchPermit;
 import io.raftkv.domain.key.KeyRange;
-import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -30,8 +29,9 @@ public final class ShardedWatches implements PermittedWatches {
   public ShardedWatches(LocalReplicas groups, ScheduledExecutorService watching, long fetchBytes) {
     this.groups = groups;
     this.watching = watching;
-    Executor later = CompletableFuture.delayedExecutor(CHECK_MILLIS, MILLISECONDS, watching);
-    this.fetches = new FetchBudget(fetchBytes, System::nanoTime, later);
+    Scheduler scheduler = groups.environment().scheduler();
+    Executor later = scheduler.delayed(Duration.ofMillis(CHECK_MILLIS), watching);
+    this.fetches = new FetchBudget(fetchBytes, scheduler::nanoTime, later);
   }
 
   @Override

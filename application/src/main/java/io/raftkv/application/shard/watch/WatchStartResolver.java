@@ -34,7 +34,7 @@ final class WatchStartResolver {
   private final ShardedWatch whole;
   private final WatchQuery query;
   private final KeyRanges wanted;
-  private final long beganNanos = System.nanoTime();
+  private final long beganNanos;
   private final Set<Long> asked = new HashSet<>(); // about a plain revision
   private WatchSignal.Compacted compacted = WatchSignal.Compacted.OVER_SHARDS;
   private ShardMap map = ShardMap.EMPTY;
@@ -43,6 +43,7 @@ final class WatchStartResolver {
 
   WatchStartResolver(ShardedWatch whole, WatchQuery query) {
     this.whole = whole;
+    this.beganNanos = whole.groups.nanoTime();
     this.query = query;
     this.wanted = KeyRanges.of(List.of(query.range()));
   }
@@ -162,7 +163,7 @@ final class WatchStartResolver {
 
   private void again() {
     List.copyOf(whole.stays()).forEach(whole::remove);
-    if (System.nanoTime() - beganNanos > whole.patience().toNanos()) {
+    if (whole.groups.nanoTime() - beganNanos > whole.patience().toNanos()) {
       whole.end(new WatchSignal.Refused(Refusal.MOVED));
     } else {
       whole.after(ReplicaSelector.pause(attempts++), () -> whole.withNewestTable(this::begin));

@@ -19,6 +19,7 @@ import io.raftkv.application.port.auth.AuthObserver;
 import io.raftkv.application.store.ReplicatedStore;
 import io.raftkv.application.watch.WatchHub;
 import io.raftkv.domain.state.StateMachine;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +83,7 @@ public final class AccessUseCases {
             hub,
             audit,
             AuthObserver.NONE,
-            clock);
+            RealTime.environment(clock));
     AuthStore directory =
         new AuthStore(
             always,
@@ -100,9 +101,10 @@ public final class AccessUseCases {
             new CountedAttempts(FAILURES_MAX),
             AuthObserver.NONE,
             Duration.ofHours(1),
-            clock);
-    accounts = new AccountService(directory, passwords, keyUse, tenants, clock);
-    roles = new RoleService(directory, clock);
+            RealTime.environment(clock));
+    accounts =
+        new AccountService(directory, passwords, keyUse, tenants, RealTime.environment(clock));
+    roles = new RoleService(directory, RealTime.environment(clock));
   }
 
   /** Creates the first admin with {@link #ADMIN_PASSWORD} and {@link #ADMIN_KEY}. */
@@ -113,7 +115,13 @@ public final class AccessUseCases {
   /** Creates the first admin with these secrets. */
   public void createFirstAdmin(AdminBootstrap.Secrets secrets) {
     new AdminBootstrap(
-            machine::directory, readGate, groupCommit, passwords, secrets, () -> true, clock)
+            machine::directory,
+            readGate,
+            groupCommit,
+            passwords,
+            secrets,
+            () -> true,
+            RealTime.environment(clock))
         .attempt()
         .join();
   }

@@ -44,6 +44,7 @@ import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.testkit.InMemoryReplicatedLog;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -125,7 +126,12 @@ final class AccessOverTimeTest {
             clock,
             System::nanoTime);
     ReplicatedStore store =
-        new ReplicatedStore(groupCommit, new ReadGate(barrier), machine, new NoCache(), clock);
+        new ReplicatedStore(
+            groupCommit,
+            new ReadGate(barrier),
+            machine,
+            new NoCache(),
+            RealTime.environment(clock));
     store.open();
     WatchHub hub =
         new WatchHub(

@@ -18,6 +18,7 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.testkit.InMemoryReplicatedLog;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -71,7 +72,7 @@ final class AdminBootstrapTest {
         passwords,
         secrets,
         () -> true,
-        CLOCK);
+        RealTime.environment(CLOCK));
   }
 
   private User admin() {
@@ -153,6 +154,6 @@ final class AdminBootstrapTest {
         new PlainPasswords(),
         secrets,
         () -> false,
-        () -> Instant.ofEpochMilli(millis.get()));
+        RealTime.environment(() -> Instant.ofEpochMilli(millis.get())));
   }
 }

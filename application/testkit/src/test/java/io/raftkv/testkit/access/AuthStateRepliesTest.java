@@ -21,6 +21,7 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.testkit.InMemoryReplicatedLog;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ final class AuthStateRepliesTest {
             () -> shardsKnow,
             new RecordedAudit(),
             clock),
-        clock);
+        RealTime.environment(clock));
   }
 
   @Test

@@ -20,6 +20,7 @@ import io.raftkv.domain.access.Scope;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.TestStore;
+import io.raftkv.testkit.time.RealTime;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,8 @@ final class OptionalAuthTest {
               live.access(false).access(),
               live.machine()::directory,
               (method, outcome) -> attempts.add(method + " " + outcome)),
-          RateLimiter.NONE);
+          RateLimiter.NONE,
+          RealTime.SCHEDULER);
 
   @BeforeEach
   void start() {

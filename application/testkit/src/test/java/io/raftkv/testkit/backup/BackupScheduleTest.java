@@ -19,10 +19,12 @@ import io.raftkv.application.port.backup.BackupFormat;
 import io.raftkv.application.port.backup.BackupObserver;
 import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Outcome;
+import io.raftkv.testkit.time.RealTime;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,11 +63,16 @@ final class BackupScheduleTest {
               this,
               this,
               new RetentionPolicy(3, 0),
-              () -> now,
-              new StoreIdentity(() -> storeId, BackupScheduleTest.this::name));
+              RealTime.environment(() -> now),
+              new StoreIdentity(() -> storeId, BackupScheduleTest.this::name, new SecureRandom()));
       schedule =
           new BackupSchedule(
-              backups, HOUR, () -> now, () -> this.leads, this, IOException::toString);
+              backups,
+              HOUR,
+              RealTime.environment(() -> now),
+              () -> this.leads,
+              this,
+              IOException::toString);
     }
 
     @Override

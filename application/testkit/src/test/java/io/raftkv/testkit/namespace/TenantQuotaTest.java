@@ -48,6 +48,7 @@ import io.raftkv.domain.shard.ShardEntry;
 import io.raftkv.testkit.ScopedCallers;
 import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.TestStore;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -233,7 +234,8 @@ final class TenantQuotaTest {
           }
         };
     Admission admitted =
-        new AdmissionControl(access, RateLimiter.NONE).admit(acme, Action.READ_STATUS, "stats");
+        new AdmissionControl(access, RateLimiter.NONE, RealTime.SCHEDULER)
+            .admit(acme, Action.READ_STATUS, "stats");
     StatusFilter figures = assertInstanceOf(Admission.Granted.class, admitted).figures();
 
     StoreStatistics seen = figures.statistics(node, Shards.ALONE).join();

@@ -23,6 +23,7 @@ import io.raftkv.testkit.ScriptedLog;
 import io.raftkv.testkit.TestStore;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -50,7 +51,10 @@ final class FolderScanTest extends ShardsTestCase {
         new PageQuery(KeyRange.ALL, reverse, 10_000, 1 << 20, ReadConsistency.LINEARIZABLE);
     return assertInstanceOf(
         PageReply.Page.class,
-        new FolderScan(store, new Folders("", "/"), all, false, isInOneShard).run().join());
+        new FolderScan(
+                store, new Folders("", "/"), all, false, isInOneShard, ForkJoinPool.commonPool())
+            .run()
+            .join());
   }
 
   private static String names(PageReply.Page page) {

@@ -19,6 +19,7 @@ import io.raftkv.domain.command.CommandBatch;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.mvcc.VersionedValue;
+import io.raftkv.testkit.time.RealTime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -138,10 +139,11 @@ public final class InMemoryGroups implements LocalReplicas, AutoCloseable {
                 log.replication(
                     new StandaloneReplication(
                         log,
-                        new StandaloneCluster("n1", "1", state, () -> null, () -> null),
+                        new StandaloneCluster(
+                            "n1", "1", state, () -> null, () -> null, System::nanoTime),
                         InstantSource.system())),
             new Uncached(),
-            InstantSource.system(),
+            RealTime.environment(InstantSource.system()),
             watching,
             WatchObserver.NONE);
     try {

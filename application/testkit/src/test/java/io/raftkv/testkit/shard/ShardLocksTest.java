@@ -18,6 +18,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.Value;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -30,7 +31,7 @@ final class ShardLocksTest extends ShardsTestCase {
 
   private final Watches watches =
       new ShardedWatches(asked, asked.watching(), 1 << 20).under(() -> WatchPermit.FULL);
-  private final Locks locks = new KeyLocks(store(), watches);
+  private final Locks locks = new KeyLocks(store(), watches, RealTime.SCHEDULER);
 
   ShardLocksTest() {
     super(true);
@@ -72,7 +73,7 @@ final class ShardLocksTest extends ShardsTestCase {
   void aQueueInTwoShardsIsRefused() throws Exception {
     var _ = split(range("n/job/5", "p"));
     Namespace root = Namespace.of(Key.of("n/"));
-    Locks rooted = new KeyLocks(root.over(store()), root.over(watches));
+    Locks rooted = new KeyLocks(root.over(store()), root.over(watches), RealTime.SCHEDULER);
 
     assertEquals(LockReply.divided(), acquire(locks, NAME).join());
     assertEquals(LockReply.divided(), acquire(rooted, Key.of("job")).join());
@@ -109,7 +110,9 @@ final class ShardLocksTest extends ShardsTestCase {
                 .toList(),
             null)
         .join();
-    Locks slow = new KeyLocks(scanning(query -> store().scan(ofOneKey(query)).join()), watches);
+    Locks slow =
+        new KeyLocks(
+            scanning(query -> store().scan(ofOneKey(query)).join()), watches, RealTime.SCHEDULER);
     var _ = done(acquire(locks, NAME));
 
     Locks.Listing first = done(slow.list(new byte[0], null, 10));

@@ -15,6 +15,7 @@ import io.raftkv.application.watch.WatchObserver;
 import io.raftkv.bootstrap.metrics.LeaseMeters;
 import io.raftkv.domain.hash.AppliedState;
 import io.raftkv.domain.mvcc.Retention;
+import io.raftkv.testkit.time.RealTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -44,7 +45,7 @@ final class LeasedGroup implements AutoCloseable {
             options,
             replication,
             new NoPointReadCache(),
-            InstantSource.system(),
+            RealTime.environment(InstantSource.system()),
             ticks,
             WatchObserver.NONE);
   }

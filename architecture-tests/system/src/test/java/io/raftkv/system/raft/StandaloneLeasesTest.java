@@ -38,7 +38,8 @@ final class StandaloneLeasesTest extends LeasesContract {
                     DataKeys.none(),
                     new WalOptions(1 << 20, true, 1_000_000, true, 0),
                     WalObserver.NONE),
-                new StandaloneCluster("n1", "test", state, () -> null, () -> null),
+                new StandaloneCluster(
+                    "n1", "test", state, () -> null, () -> null, System::nanoTime),
                 InstantSource.system()));
   }
 

@@ -33,6 +33,7 @@ import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.ChangeListener;
 import io.raftkv.domain.state.StateMachine;
 import io.raftkv.testkit.InMemoryReplicatedLog;
+import io.raftkv.testkit.time.RealTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -96,7 +97,7 @@ final class TokenLifeTest {
         noWatches(),
         AuditLog.NONE,
         AuthObserver.NONE,
-        clock);
+        RealTime.environment(clock));
   }
 
   /** Returns a hub without watchers. */

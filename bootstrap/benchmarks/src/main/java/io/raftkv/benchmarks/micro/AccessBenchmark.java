@@ -19,6 +19,7 @@ import io.raftkv.benchmarks.store.StandaloneStore;
 import io.raftkv.benchmarks.store.WorkFolder;
 import io.raftkv.bootstrap.access.BcryptPasswords;
 import io.raftkv.bootstrap.access.JwtTokens;
+import io.raftkv.bootstrap.time.SystemScheduler;
 import io.raftkv.domain.access.User;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,7 +81,7 @@ public class AccessBenchmark {
               passwords,
               new AdminBootstrap.Secrets("a password", KEY, false),
               () -> true,
-              clock)
+              SystemScheduler.environment(clock))
           .attempt()
           .join();
     }
@@ -128,7 +129,7 @@ public class AccessBenchmark {
                 System::nanoTime),
             AuditLog.NONE,
             AuthObserver.NONE,
-            clock);
+            SystemScheduler.environment(clock));
     next = 0;
   }
 

@@ -17,6 +17,7 @@ import io.raftkv.application.port.log.LogStart;
 import io.raftkv.application.port.log.ReadBarrier;
 import io.raftkv.application.port.log.ReplicatedState;
 import io.raftkv.application.store.ReplicatedStore;
+import io.raftkv.bootstrap.time.SystemScheduler;
 import io.raftkv.domain.command.Precondition;
 import io.raftkv.domain.mvcc.Retention;
 import io.raftkv.domain.state.StateMachine;
@@ -107,7 +108,11 @@ public final class StandaloneStore implements AutoCloseable {
             System::nanoTime);
     ReplicatedStore store =
         new ReplicatedStore(
-            groupCommit, new ReadGate(ReadBarrier.ALONE), stateMachine, cache, clock);
+            groupCommit,
+            new ReadGate(ReadBarrier.ALONE),
+            stateMachine,
+            cache,
+            SystemScheduler.environment(clock));
     store.open();
     return new StandaloneStore(log, stateMachine, groupCommit, store);
   }

@@ -24,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -111,7 +112,12 @@ public final class ListRoute {
       HttpCall call, PageQuery page, KeyRange all) {
     boolean values = call.query().flag("values");
     return new FolderScan(
-            call.store(), folders(call.query()), page, values, call.watches().isInOneShard(all))
+            call.store(),
+            folders(call.query()),
+            page,
+            values,
+            call.watches().isInOneShard(all),
+            ForkJoinPool.commonPool())
         .run();
   }
 

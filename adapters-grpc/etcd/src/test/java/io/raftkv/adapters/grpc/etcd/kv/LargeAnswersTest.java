@@ -26,6 +26,7 @@ import io.raftkv.protocol.etcd.RangeRequest;
 import io.raftkv.protocol.etcd.RangeResponse;
 import io.raftkv.protocol.etcd.RequestOp;
 import io.raftkv.protocol.etcd.TxnRequest;
+import io.raftkv.testkit.time.RealTime;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +57,8 @@ final class LargeAnswersTest {
 
   private volatile boolean timePasses;
   private final ResponseBudget budget =
-      new ResponseBudget(BUDGET, 32 << 20, Duration.ofDays(1), nanos::get, this::checkLater);
+      new ResponseBudget(
+          BUDGET, 32 << 20, Duration.ofDays(1), nanos::get, this::checkLater, RealTime.SCHEDULER);
   private ServedEtcd served;
   private KVGrpc.KVBlockingStub kv;
 

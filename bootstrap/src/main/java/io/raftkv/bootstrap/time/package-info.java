@@ -1,0 +1,3 @@
+/** The real clock, timers and random numbers of a node. */
+@org.jspecify.annotations.NullMarked
+package io.raftkv.bootstrap.time;
