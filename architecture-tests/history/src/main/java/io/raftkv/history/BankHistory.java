@@ -9,8 +9,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 
 /**
- * Transfers between accounts, and audits that read all accounts at once. Each account counts its
- * transfers, so the history shows which transfers an audit has seen. Thread-safe.
+ * The history of a bank workload, with its check: transfers between accounts, and audits that read
+ * all accounts at once. Each account counts its transfers, so the history shows which transfers an
+ * audit has seen. Thread-safe.
  */
 public final class BankHistory {
   private static final int FAULTS_MAX = 20;
@@ -34,7 +35,6 @@ public final class BankHistory {
     }
   }
 
-  /** Creates an empty history. */
   public BankHistory() {}
 
   /** Records an acknowledged transfer, with the states that it has written. */
@@ -52,7 +52,7 @@ public final class BankHistory {
     return transfers.size();
   }
 
-  /** Returns the first faults in words. The outcome of every transfer must be known by now. */
+  /** Returns the first violations in words. The outcome of every transfer must be known by now. */
   public List<String> faults() {
     List<String> faults = new ArrayList<>();
     Set<Account> written = new HashSet<>();

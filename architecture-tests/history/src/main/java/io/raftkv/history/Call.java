@@ -13,7 +13,7 @@ public sealed interface Call {
 
   /**
    * Sets the value. A compare-and-set is a put with a precondition. If each put of a history has
-   * its own value, the check is faster and finds more faults.
+   * its own value, the check is faster and finds more violations.
    */
   record Put(String value, Precondition precondition) implements Write {
     @Override

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records the calls of clients and their results, with times in nanoseconds since the recorder was
- * created. Safe for use by several threads, and cheap: each process writes to a queue of its own.
+ * created. Thread-safe, and cheap: each process writes to a queue of its own.
  */
 public final class HistoryRecorder {
   private final long originNanos = System.nanoTime();

@@ -16,9 +16,9 @@ public record LeaderTenure(long fromNanos, long toNanos) {
   public record Served(long nanos, long term) {}
 
   /**
-   * Returns the reigns that acknowledged writes prove, in the order of time.
+   * Returns the tenures that acknowledged writes prove, in the order of time.
    *
-   * @param silence the longest time between two acknowledgements of one reign
+   * @param silence the longest time between two acknowledgements of one tenure
    */
   public static List<LeaderTenure> of(List<Served> writes, Duration silence) {
     List<Served> inOrder = new ArrayList<>(writes);

@@ -9,8 +9,8 @@ import java.util.List;
  * and end only with the lease. The rules are:
  *
  * <ul>
- *   <li>The lease never ends while a client can prove that it lives: before the remaining time of
- *       an answer has passed since the request was sent.
+ *   <li>The lease never ends while a client can prove that it lives: before the remaining time of a
+ *       response has passed since the request was sent.
  *   <li>The lease never comes back, and its keys end together.
  *   <li>The lease ends in time. Once its time to live has passed since the last renewal that could
  *       have reached a leader, it may live on for a grace period only. A new leader gives leases
@@ -34,7 +34,7 @@ public final class LeaseHistory {
     this.timeToLiveNanos = timeToLive.toNanos();
   }
 
-  /** An observation. Its times are those of the request and of the answer, by one clock. */
+  /** An observation. Its times are those of the request and of the response, by one clock. */
   public sealed interface Event {
     /** Returns a time before the request was sent. */
     long invokedNanos();
@@ -42,12 +42,12 @@ public final class LeaseHistory {
     /**
      * The lease was granted or renewed.
      *
-     * @param remainingNanos the remaining time that the answer stated
+     * @param remainingNanos the remaining time that the response stated
      */
     record Renewed(long invokedNanos, long returnedNanos, long remainingNanos) implements Event {}
 
     /**
-     * A renewal had no answer, or was refused. It may still have reached the leader.
+     * A renewal had no response, or was refused. It may still have reached the leader.
      *
      * @param latestNanos the time after which it can no longer reach a leader
      */
@@ -56,7 +56,7 @@ public final class LeaseHistory {
     /**
      * The lease or one of its keys existed.
      *
-     * @param remainingNanos the remaining time that the answer stated; 0 if it stated none
+     * @param remainingNanos the remaining time that the response stated; 0 if it stated none
      */
     record Seen(long invokedNanos, long returnedNanos, long remainingNanos) implements Event {}
 
@@ -64,7 +64,6 @@ public final class LeaseHistory {
     record Gone(long invokedNanos, long returnedNanos) implements Event {}
   }
 
-  /** Adds an observation. */
   public synchronized void add(Event event) {
     events.add(event);
   }
@@ -73,7 +72,7 @@ public final class LeaseHistory {
    * Returns the contradictions between the observations.
    *
    * @param reigns the times during which one leader served without an interruption
-   * @param grace the longest time by which a lease may outlive its time to live within a reign
+   * @param grace the longest time by which a lease may outlive its time to live within a tenure
    */
   public synchronized List<String> faults(List<LeaderTenure> reigns, Duration grace) {
     List<String> faults = new ArrayList<>();

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks whether a history is linearizable, key by key. Safe for use by several threads. */
+/** Checks whether a history is linearizable, key by key. Thread-safe. */
 public final class LinearizabilityChecker {
   private LinearizabilityChecker() {}
 

@@ -9,7 +9,8 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The holders of one lock, and the writes that they guarded with their tokens. The rules are:
+ * The history of one lock, with its check: the holders, and the writes that they guarded with their
+ * fencing tokens. The rules are:
  *
  * <ul>
  *   <li>No two holders have the same token.
@@ -34,7 +35,7 @@ public final class LockHistory {
   }
 
   /**
-   * A confirmation that a client held the lock, at some time between request and answer.
+   * A confirmation that a client held the lock, at some time between request and response.
    *
    * @param holder a name that no other holder has
    */

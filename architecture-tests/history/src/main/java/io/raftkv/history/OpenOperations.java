@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** The open operations on one key by invocation, and which of them have been placed. */
+/**
+ * The operations on one key whose result is unknown, by invocation, and which of them the {@link
+ * Search} has linearized (placed).
+ */
 final class OpenOperations<C, R> {
   private static final int NONE = -1;
 

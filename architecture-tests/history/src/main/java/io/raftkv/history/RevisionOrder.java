@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>No read shows a revision of its key that is larger than the store's.
  * </ul>
  *
- * Open operations are ignored. Safe for use by several threads.
+ * Open operations are ignored. Thread-safe.
  */
 public final class RevisionOrder {
   private RevisionOrder() {}

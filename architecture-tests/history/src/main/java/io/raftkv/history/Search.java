@@ -12,13 +12,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches for an order of one key's operations that explains their results. The search places one
- * operation after the other, and goes back if no operation fits. It visits each configuration only
- * once: the placed operations, and the state.
+ * Searches for a linearization: an order of one key's operations that explains their results. The
+ * search places one operation after the other, and goes back if no operation fits. It visits each
+ * configuration only once: the placed operations, and the state.
  *
- * <p>The candidates for the next place are the operations that were invoked before the first return
- * among those left. Open operations come last, because most of them never took effect. The search
- * is not recursive, so a history may be long.
+ * <p>The candidates for the next position are the operations that were invoked before the first
+ * return among those left. Open operations come last, because most of them never took effect. The
+ * search is not recursive, so a history may be long.
  */
 final class Search<S, C, R> {
   private static final int NONE = -1;
@@ -96,7 +96,7 @@ final class Search<S, C, R> {
    * an operation comes later, the operation can also come here. The search therefore tries no other
    * operation in its place.
    *
-   * @return the first candidate for the next place
+   * @return the first candidate for the next position
    */
   private int placeObservers() {
     int candidate = first();

@@ -3,7 +3,8 @@ package io.raftkv.history;
 import java.time.Duration;
 
 /**
- * The limits at which the search gives up. They are necessary because the problem is NP-complete.
+ * The limits at which the linearizability search gives up. They are necessary because the problem
+ * is NP-complete.
  *
  * @param time the longest time for the whole history
  * @param configurations the largest number of configurations for each key; each takes some 200

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The invocations and returns of the unplaced operations, in the order of time. The timeline is a
- * linked list. Operations are lifted out of it, and put back in the opposite order. The invocation
- * of operation {@code i} is event {@code i}, and its return is event {@code size + i}.
+ * The invocations and returns of the operations that the {@link Search} has not placed yet, in the
+ * order of time. The timeline is a linked list. Operations are lifted out of it, and put back in
+ * the opposite order. The invocation of operation {@code i} is event {@code i}, and its return is
+ * event {@code size + i}.
  */
 final class Timeline {
   private final int size;

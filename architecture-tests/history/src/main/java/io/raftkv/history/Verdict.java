@@ -33,7 +33,6 @@ public sealed interface Verdict {
       implements Verdict {
     private static final int PRINTED_MAX = 12;
 
-    /** Copies the lists. */
     public Violated {
       prefix = List.copyOf(prefix);
       unplaced = List.copyOf(unplaced);

@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The judge of transfers accepts a sound history, and finds each kind of fault. */
+/** The check of transfers accepts a sound history, and finds each kind of violation. */
 final class BankHistoryTest {
   private static final Account A = new Account(0, 0, 0);
   private static final Account B = new Account(1, 0, 0);

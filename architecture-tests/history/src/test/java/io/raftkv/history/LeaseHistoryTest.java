@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Judges small histories of a lease with a time to live of 100 ns. */
+/** Checks small histories of a lease with a time to live of 100 ns. */
 final class LeaseHistoryTest {
   private static final List<LeaderTenure> ONE_LEADER = List.of(new LeaderTenure(0, 1_000));
   private static final Duration GRACE = Duration.ofNanos(20);
@@ -83,7 +83,7 @@ final class LeaseHistoryTest {
   }
 
   @Test
-  void aReignEndsWithItsTermOrInSilence() {
+  void aTenureEndsWithItsTermOrInSilence() {
     List<Served> writes =
         List.of(
             new Served(40, 1),

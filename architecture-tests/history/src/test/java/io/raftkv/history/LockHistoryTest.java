@@ -8,7 +8,7 @@ import io.raftkv.history.LockHistory.Held;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Judges small histories of a lock. */
+/** Checks small histories of a lock. */
 final class LockHistoryTest {
   private final LockHistory history = new LockHistory("jobs");
 

@@ -23,7 +23,7 @@ final class LongHistoriesTest {
     "100000, 1, 0, false",
     "20000, 1, 1, true"
   })
-  void judgesLongHistoriesInSeconds(
+  void checksLongHistoriesInSeconds(
       int operations, int keys, int unknownPercent, boolean terse, TestReporter reporter) {
     List<Operation<Call, Reply>> history =
         RandomHistory.of(7, new RandomHistory.Shape(keys, 16, operations, unknownPercent, terse));

@@ -46,7 +46,7 @@ final class PublishedHistoriesTest {
 
   @ParameterizedTest(name = "etcd_{0}: {1}")
   @MethodSource("etcd")
-  void judgesHistoriesOfEtcd(int number, boolean linearizable) throws IOException {
+  void checksHistoriesOfEtcd(int number, boolean linearizable) throws IOException {
     String log = read(String.format("jepsen/etcd_%03d.log", number));
     judge(
         linearizable,
@@ -56,7 +56,7 @@ final class PublishedHistoriesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"c01-ok", "c01-bad", "c10-ok", "c10-bad", "c50-ok", "c50-bad"})
-  void judgesHistoriesOfAKeyValueStore(String name) throws IOException {
+  void checksHistoriesOfAKeyValueStore(String name) throws IOException {
     String log = read("kv/" + name + ".txt");
     judge(
         name.endsWith("ok"),

@@ -34,7 +34,6 @@ public sealed interface AccessChange {
   /** Removes a user and all its API keys. */
   record DeleteUser(UUID userId) implements AccessChange {}
 
-  /** Changes a user's role. */
   record SetRole(UUID userId, Role role, long atMillis) implements AccessChange {}
 
   /** Changes the keys that a user can access. */
@@ -61,19 +60,16 @@ public sealed interface AccessChange {
     }
   }
 
-  /** Adds an API key. */
   record AddKey(ApiKey key) implements AccessChange {}
 
-  /** Removes an API key. */
   record DeleteKey(UUID keyId) implements AccessChange {}
 
   /** Revokes a token before it expires. */
   record Revoke(RevokedToken token) implements AccessChange {}
 
-  /** A change of named roles, of who has them, or of the demand for credentials. */
+  /** A change of named roles or of who has them, or one that enables or disables authentication. */
   sealed interface RoleChange extends AccessChange {}
 
-  /** Adds a named role. */
   record AddRole(NamedRole role) implements RoleChange {}
 
   /** Removes a named role, also from its users. */
@@ -92,18 +88,17 @@ public sealed interface AccessChange {
   record RevokeRole(UUID userId, String role, long atMillis) implements RoleChange {}
 
   /**
-   * Makes all nodes demand credentials. Changes nothing if they do already.
+   * Enables authentication on all nodes. Changes nothing if it is enabled already.
    *
    * @param demand the switch, with a new secret
    */
   record EnableAuth(AuthEnabled demand) implements RoleChange {}
 
-  /** Ends the demand for credentials. Changes nothing if there is none. */
+  /** Disables authentication. Changes nothing if it is not enabled. */
   record DisableAuth() implements RoleChange {}
 
-  /** Records when API keys were last used. This change does not raise the directory's revision. */
+  /** Records when API keys were last used. This change does not raise the auth revision. */
   record RecordKeyUse(List<Use> uses) implements AccessChange {
-    /** Copies the list. */
     public RecordKeyUse {
       uses = List.copyOf(uses);
     }

@@ -28,7 +28,7 @@ public final class AccessPolicy {
         : denied(Denial.ROLE);
   }
 
-  /** Decides whether the caller may make the change, given the directory's content. */
+  /** Decides whether the caller may make the change, given the auth state. */
   public static Decision decide(Principal caller, AccessChange change, AuthState directory) {
     return switch (change) {
       case AccessChange.AddUser _,

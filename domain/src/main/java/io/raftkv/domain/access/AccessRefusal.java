@@ -1,6 +1,6 @@
 package io.raftkv.domain.access;
 
-/** The reason why the directory refused a change that its sender was allowed to make. */
+/** The reason why the auth state refused a change that its sender was allowed to make. */
 public enum AccessRefusal {
   /** Another user has the same name or id. */
   NAME_TAKEN,
@@ -12,9 +12,9 @@ public enum AccessRefusal {
   KEY_TAKEN,
   /** The change would leave no enabled admin. */
   LAST_ADMIN,
-  /** The directory has users, so the first user cannot be created. */
+  /** The auth state has users, so the first user cannot be created. */
   USERS_EXIST,
-  /** The directory holds the largest number of users. */
+  /** The auth state holds the largest number of users. */
   TOO_MANY_USERS,
   /** The user has the largest number of API keys. */
   TOO_MANY_KEYS,
@@ -35,7 +35,7 @@ public enum AccessRefusal {
   /** The named role has no permission for exactly this range. */
   NO_SUCH_PERMISSION,
 
-  /** The directory holds the largest number of named roles. */
+  /** The auth state holds the largest number of named roles. */
   TOO_MANY_ROLES,
 
   /** The named role would have too many permissions, or too large ones. */
@@ -44,12 +44,12 @@ public enum AccessRefusal {
   /** The user has the largest number of named roles. */
   TOO_MANY_ROLES_OF_USER,
 
-  /** Credentials cannot be demanded, because there is no enabled user with the name root. */
+  /** Authentication cannot be enabled, because there is no enabled user with the name root. */
   NO_ROOT_USER,
 
-  /** Credentials cannot be demanded, because the user root is no admin. */
+  /** Authentication cannot be enabled, because the user root is no admin. */
   ROOT_IS_NO_ADMIN,
 
-  /** The user root and its role root must stay as long as the directory demands credentials. */
+  /** The user root and its role root must stay as long as authentication is enabled. */
   ROOT_IS_NEEDED
 }

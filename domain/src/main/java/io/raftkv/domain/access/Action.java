@@ -27,7 +27,6 @@ public enum Action {
     this.least = least;
   }
 
-  /** Returns the least role that may perform the action. */
   public Role least() {
     return least;
   }

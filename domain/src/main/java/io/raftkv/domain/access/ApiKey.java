@@ -46,7 +46,6 @@ public record ApiKey(
     }
   }
 
-  /** Returns whether the key has expired. */
   public boolean isExpired(long nowMillis) {
     return expiresMillis != NEVER && nowMillis >= expiresMillis;
   }
@@ -56,7 +55,6 @@ public record ApiKey(
     return withTimes(createdMillis, expiresMillis, Math.max(lastUsedMillis, millis));
   }
 
-  /** Returns this key with other times. */
   public ApiKey withTimes(long created, long expires, long lastUsed) {
     return new ApiKey(id, digest, userId, name, role, scope, created, expires, lastUsed);
   }

@@ -1,8 +1,8 @@
 package io.raftkv.domain.access;
 
 /**
- * The switch that makes all nodes demand credentials, whatever their configuration says. It is on
- * if the directory has this entry.
+ * The switch that makes all nodes require credentials, whatever their configuration says. It is on
+ * if the auth state has this entry.
  *
  * @param tokenSecret the secret with which nodes sign tokens if their configuration has none:
  *     random text of {@link #SECRET_CHARS_MIN} characters or more

@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of an {@link AuthState} except its head. Tells the watcher of each change. One thread
- * writes, any number of threads read.
+ * The entries of an {@link AuthState} except its revision. Notifies the listener of each change.
+ * One thread writes, any number of threads read.
  */
 final class AuthEntries {
   final Users users = new Users();
@@ -127,7 +127,7 @@ final class AuthEntries {
     watcher.removed(role);
   }
 
-  /** Sets or removes the switch that demands credentials. */
+  /** Sets or removes the switch that enables authentication. */
   void demand(@Nullable AuthEnabled next) {
     AuthEnabled before = demand;
     if (before != null) {

@@ -1,9 +1,9 @@
 package io.raftkv.domain.access;
 
 /**
- * The directory's own entry, which holds its revision.
+ * The entry that holds the revision of the {@link AuthState}, like etcd's auth revision.
  *
- * @param revision the number of changes made to the directory; 0 until the first user exists
+ * @param revision the number of changes made to the auth state; 0 until the first user exists
  */
 public record AuthRevision(long revision) implements AuthEntry {
   /** Rejects a negative revision. */

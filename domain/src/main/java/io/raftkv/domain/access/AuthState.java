@@ -8,12 +8,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The users with their API keys and revoked tokens, the named roles, and the switch that demands
- * credentials. Log entries change them.
+ * The replicated state of access control: the users with their API keys and revoked tokens, the
+ * named roles, and the switch that enables authentication. Log entries change them.
  *
- * <p>One thread changes the directory while any number of threads read it. A reader sees each entry
- * completely, but several reads may see different moments. If this matters, it takes the {@link
- * #revision} first, and decides again if the revision has changed by the end.
+ * <p>One thread changes the auth state while any number of threads read it. A reader sees each
+ * entry completely, but several reads may see different moments. If this matters, it takes the
+ * {@link #revision} first, and decides again if the revision has changed by the end.
  */
 public final class AuthState {
   /** The largest number of users. */
@@ -35,7 +35,6 @@ public final class AuthState {
   private final RightsCache rights = new RightsCache();
   private volatile long revision;
 
-  /** Creates an empty directory. */
   public AuthState(AuthStateListener watcher) {
     this.watcher = watcher;
     this.content = new AuthEntries(watcher);
@@ -64,12 +63,12 @@ public final class AuthState {
     return user == null ? null : user.scope().root();
   }
 
-  /** Returns whether the directory demands credentials from all callers. */
+  /** Returns whether authentication is enabled for all callers. */
   public boolean demandsCredentials() {
     return content.demand() != null;
   }
 
-  /** Returns the switch that demands credentials, or null if it is off. */
+  /** Returns the switch that enables authentication, or null if it is off. */
   public @Nullable AuthEnabled demand() {
     return content.demand();
   }
@@ -127,7 +126,7 @@ public final class AuthState {
     return content.roles();
   }
 
-  /** Returns all entries of the directory, in an order that is the same on every node. */
+  /** Returns all entries of the auth state, in an order that is the same on every node. */
   public List<AuthEntry> entries() {
     List<AuthEntry> entries = new ArrayList<>();
     if (revision > 0) {
@@ -139,7 +138,7 @@ public final class AuthState {
 
   /** Checks the actor's credential, and returns its rights or the reason for its rejection. */
   public Resolution resolve(Actor actor, long nowMillis) {
-    long at = revision; // read first, as RightsCache demands
+    long at = revision; // read first, as RightsCache requires
     User user = content.users.get(actor.userId());
     if (user == null) {
       return new Resolution.Rejected(Denial.NO_USER);
@@ -257,7 +256,7 @@ public final class AuthState {
   }
 
   /**
-   * Corrects the directory after the replicated time went back because a clock had been wrong. If
+   * Corrects the auth state after the replicated time went back because a clock had been wrong. If
    * it went back by more than {@link RevokedToken#KEPT_BEYOND_MILLIS}, some revoked tokens may have
    * been forgotten too early, so all tokens end. Apply thread only.
    *

@@ -1,6 +1,8 @@
 package io.raftkv.domain.access;
 
-/** A listener for the entries of the directory, called by the thread that changes the directory. */
+/**
+ * A listener for the entries of the auth state, called by the thread that changes the auth state.
+ */
 public interface AuthStateListener {
   /** Called when an entry is added. */
   void added(AuthEntry entry);

@@ -1,6 +1,6 @@
 package io.raftkv.domain.access;
 
-/** The decision of {@link AccessPolicy}. */
+/** The authorization decision of {@link AccessPolicy}: allowed or denied. */
 public sealed interface Decision {
   /** The action is allowed. */
   Decision ALLOWED = new Allowed();

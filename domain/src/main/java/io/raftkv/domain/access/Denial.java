@@ -2,7 +2,7 @@ package io.raftkv.domain.access;
 
 /** The reason why a caller is denied an action. */
 public enum Denial {
-  /** The caller sent no credential, and the store has begun to demand one. */
+  /** The caller sent no credential, and the store has begun to require one. */
   NO_CREDENTIAL,
 
   /** The user does not exist, or no longer exists. */

@@ -54,7 +54,7 @@ public record NamedRole(String name, List<Permission> permissions) implements Au
     return one == null && other == null ? 0 : one == null ? missing : -missing;
   }
 
-  /** Returns whether the role is larger than the directory accepts. */
+  /** Returns whether the role is larger than the auth state accepts. */
   public boolean isTooLarge() {
     long bytes = permissions.stream().mapToLong(one -> one.range().boundBytes()).sum();
     return permissions.size() > PERMISSIONS_MAX || bytes > BYTES_MAX;

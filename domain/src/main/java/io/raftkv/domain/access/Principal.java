@@ -3,7 +3,7 @@ package io.raftkv.domain.access;
 import java.util.UUID;
 
 /**
- * An authenticated caller and its rights, according to the directory.
+ * An authenticated caller and its rights, according to the auth state.
  *
  * @param name the user's name
  * @param scope the keys that are in both the user's scope and the API key's scope. The APIs show
@@ -13,7 +13,6 @@ import java.util.UUID;
  */
 public record Principal(
     Actor actor, String name, Scope scope, Rights rights, boolean loopbackOnly) {
-  /** Returns the id of the caller's user. */
   public UUID userId() {
     return actor.userId();
   }

@@ -1,6 +1,6 @@
 package io.raftkv.domain.access;
 
-/** The directory's answer to a credential. */
+/** The result of authenticating a credential against the {@link AuthState}. */
 public sealed interface Resolution {
   /** The credential is valid. */
   record Known(Principal principal) implements Resolution {}

@@ -10,7 +10,10 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The revoked tokens. One thread writes, any number of threads read. */
+/**
+ * The auth state's revoked tokens, by id and by expiry. One thread writes, any number of threads
+ * read.
+ */
 final class RevokedTokens {
   private final Map<UUID, RevokedToken> byId = new ConcurrentHashMap<>();
   // Only for the writing thread.

@@ -16,7 +16,6 @@ import java.util.Set;
  * @param writable the keys that the caller may change
  */
 public record Rights(Role role, KeyRanges readable, KeyRanges writable) {
-  /** The rights of an admin. */
   public static final Rights ADMIN = new Rights(Role.ADMIN, KeyRanges.ALL, KeyRanges.ALL);
 
   /** The rights of somebody who may reach no key. */

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Remembers the rights of users and API keys while the directory does not change, because each
+ * Remembers the rights of users and API keys while the auth state does not change, because each
  * request needs them. Thread-safe.
  */
 final class RightsCache {
@@ -20,7 +20,7 @@ final class RightsCache {
   /**
    * Returns the rights of a user or API key.
    *
-   * @param revision the revision of the directory, read before anything that the rights depend on
+   * @param revision the auth revision, read before anything that the rights depend on
    */
   Known get(UUID id, long revision, Supplier<Known> computed) {
     AtRevision now = latest;

@@ -7,9 +7,9 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Applies changes of named roles, and of the demand for credentials. Apply thread only. */
+/** Applies changes of named roles, and enables or disables authentication. Apply thread only. */
 final class RoleApplier {
-  /** The user without whom nobody could manage a directory that demands credentials. */
+  /** The user without whom nobody could manage a store with authentication enabled. */
   private static final String ROOT_USER = "root";
 
   private static final int ROLES_MAX = 10_000;
@@ -156,7 +156,7 @@ final class RoleApplier {
     return null;
   }
 
-  /** Returns whether the user must stay, because the directory demands credentials. */
+  /** Returns whether the user must stay, because authentication is enabled. */
   boolean isNeeded(User user) {
     return content.demand() != null && user.name().equals(ROOT_USER);
   }

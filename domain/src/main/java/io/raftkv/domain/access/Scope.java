@@ -23,10 +23,8 @@ public record Scope(@Nullable List<Key> prefixes, @Nullable Key root) {
   /** The largest size of the prefixes, in bytes. Every node holds all scopes in memory. */
   public static final int BYTES_MAX = 8 * 1024;
 
-  /** The scope with all keys. */
   public static final Scope ALL = new Scope(null, null);
 
-  /** The scope without keys. */
   public static final Scope NONE = new Scope(List.of(), null);
 
   /**
@@ -77,12 +75,10 @@ public record Scope(@Nullable List<Key> prefixes, @Nullable Key root) {
     return bytes;
   }
 
-  /** Returns whether the scope includes all keys. */
   public boolean isAll() {
     return prefixes == null;
   }
 
-  /** Returns whether the scope includes the key. */
   public boolean contains(Key key) {
     if (prefixes == null) {
       return true;

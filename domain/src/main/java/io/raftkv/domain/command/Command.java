@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change to the store that a client, or the store itself, asks for. The state machine applies
- * commands in log order, and each command completely or not at all.
+ * A change to the store that a client, or the store itself, proposes to the log. The state machine
+ * applies commands in log order, and each command completely or not at all.
  *
  * <p>The state machine has no clock, so the proposer puts times into commands. A deadline is an
  * absolute time in milliseconds since the epoch, or {@link #NO_DEADLINE}.
@@ -29,7 +29,6 @@ public sealed interface Command {
 
   /** A change to one key. It can be a command by itself or part of a {@link Batch}. */
   sealed interface Change extends Command permits Put, Delete {
-    /** Returns the key to change. */
     Key key();
 
     /** Returns the condition that the key must meet for the change to be applied. */
@@ -66,7 +65,6 @@ public sealed interface Command {
 
   /** Applies several changes, in order and at one revision, or none if a precondition fails. */
   record Batch(List<Change> changes) implements Command {
-    /** Copies the list. */
     public Batch {
       changes = List.copyOf(changes);
     }
@@ -122,8 +120,8 @@ public sealed interface Command {
 
   /**
    * Applies the writes that conditions choose, in order and at one revision, or nothing. All
-   * conditions see the state before the command. Beside {@link Txn}, it knows ranges of keys,
-   * branches within branches, and writes that keep the value.
+   * conditions see the state before the command. Unlike {@link Txn}, it supports ranges of keys,
+   * nested branches, and writes that keep the value.
    *
    * @param keysAtMost the greatest number of keys that conditions over ranges and deletions of
    *     ranges may visit together. Other commands wait for that long
@@ -148,8 +146,8 @@ public sealed interface Command {
   }
 
   /**
-   * Makes revisions go on far above a number, as after a restore. Clients that remember revisions
-   * of another store then never take a new revision for an old one. Earlier revisions become
+   * Bumps the revision far above a number, as after a restore. Clients that remember revisions of
+   * another store then never take a new revision for an old one. Earlier revisions become
    * unreadable. The command does nothing if the store is that far already.
    *
    * @param above the highest revision of the other store
@@ -197,7 +195,7 @@ public sealed interface Command {
   }
 
   /**
-   * A command together with its sender. If the directory has changed since the command was
+   * A command together with its sender. If the auth state has changed since the command was
    * accepted, the sender's rights are checked again when the command is applied. Without them the
    * command does nothing.
    *
@@ -218,7 +216,6 @@ public sealed interface Command {
 
   /** Removes expired keys. A key that has been written since its deadline was set is kept. */
   record Expire(List<ExpiredKey> lapsed) implements Internal {
-    /** Copies the list. */
     public Expire {
       lapsed = List.copyOf(lapsed);
     }
@@ -231,10 +228,10 @@ public sealed interface Command {
    */
   record ExpiredKey(Key key, long revision) {}
 
-  /** Changes which keys a group serves, or moves keys between groups. */
+  /** Changes which keys a group serves, or transfers keys between groups. */
   record ShardOp(ShardCommand step) implements Internal {}
 
-  /** Takes a step of a transaction over several shards. */
+  /** Applies a step of two-phase commit for a transaction over several shards. */
   record TwoPhaseOp(TwoPhaseCommand step) implements Internal {}
 
   /**
@@ -256,7 +253,6 @@ public sealed interface Command {
    * keys share. The client renews it; if it does not, the store deletes the keys.
    */
   sealed interface LeaseCommand extends Command permits GrantLease, RevokeLease {
-    /** Returns the id of the lease. */
     long id();
   }
 
@@ -293,7 +289,6 @@ public sealed interface Command {
    *     nothing, because every new leader gives each lease its full time again
    */
   record EndLeases(long term, List<OverdueLease> leases) implements Internal {
-    /** Copies the list. */
     public EndLeases {
       leases = List.copyOf(leases);
     }

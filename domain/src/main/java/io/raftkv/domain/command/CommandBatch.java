@@ -14,7 +14,6 @@ public record CommandBatch(long proposedAtMillis, List<Command> commands) {
   /** The largest difference between the clocks of a store's nodes that is treated as normal. */
   public static final long CLOCKS_APART_MILLIS = 300_000;
 
-  /** Copies the list. */
   public CommandBatch {
     commands = List.copyOf(commands);
     if (commands.isEmpty()) {

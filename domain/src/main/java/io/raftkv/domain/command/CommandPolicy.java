@@ -18,7 +18,7 @@ public final class CommandPolicy {
   private CommandPolicy() {}
 
   /**
-   * Decides whether the caller may send the command, given the directory's current content.
+   * Decides whether the caller may send the command, given the current auth state.
    *
    * @param leased returns the keys that are attached to a lease now
    */
@@ -35,7 +35,7 @@ public final class CommandPolicy {
       case Command.Txn _, Command.OrderedTxn _ ->
           KeyAccess.decide(caller.rights(), KeyAccess.of(command));
       case Command.ChangeAccess(var change) -> AccessPolicy.decide(caller, change, directory);
-      // Clients send no internal commands, and a sender is taken off before its command is judged.
+      // Clients send no internal commands, and a command is unwrapped before it is authorized.
       case Command.Internal _, Command.Authenticated _ -> new Decision.Denied(Denial.ROLE);
       case Command.GrantLease _ -> AccessPolicy.decide(caller.rights(), Action.WRITE_KEYS);
       // A revocation deletes the keys, and the caller must be allowed to delete each of them.
@@ -69,7 +69,7 @@ public final class CommandPolicy {
   }
 
   /**
-   * Returns whether a store that demands credentials must refuse the command unless it has a
+   * Returns whether a store that requires credentials must refuse the command unless it has a
    * sender. Nodes send their own commands without one.
    */
   public static boolean needsSender(Command command) {

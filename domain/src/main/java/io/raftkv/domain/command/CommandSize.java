@@ -7,9 +7,12 @@ import io.raftkv.domain.key.Value;
 import io.raftkv.domain.shard.ShardCommand;
 import java.util.List;
 
-/** Estimates how large a command is, and how much work. */
+/** Estimates a command's size in bytes, and the number of keys that it writes. */
 final class CommandSize {
-  /** The number of keys that a command counts for if only its application tells the number. */
+  /**
+   * The number of keys that a command counts for if the true number is known only once it is
+   * applied.
+   */
   private static final int WRITES_OF_RANGE_MAX = 1_000;
 
   private CommandSize() {}

@@ -13,9 +13,7 @@ import io.raftkv.domain.key.Value;
 public record Comparison(Key key, Relation relation, Operand operand) {
   /** A relation between two values. */
   public enum Relation {
-    /** The values are equal. */
     EQUAL,
-    /** The values differ. */
     NOT_EQUAL,
     /** The first value is less than the second. */
     LESS,

@@ -3,15 +3,16 @@ package io.raftkv.domain.command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions under which a group may apply a write with an id. The write may be held up for any
- * time, while a retry is applied in another group. So they are checked when the write is applied.
+ * The fencing conditions under which a group may apply an idempotent write. The write may be held
+ * up for any time, while a retry is applied in another group. So they are checked when the write is
+ * applied.
  *
- * @param nextAttempt the first attempt to move keys that the sender's table did not know. A group
+ * @param nextAttempt the first transfer epoch that the sender's shard map did not know. A group
  *     that has taken part in it refuses the write: the keys may have left and returned
  * @param partOf the deletion over several shards of which the write is a part; null if the write is
  *     a whole request. A group that remembers the deletion as complete refuses the part
  */
 public record Fence(long nextAttempt, @Nullable RequestId partOf) {
-  /** The next attempt of a sender that does not tell. No group reaches it. */
+  /** The next epoch of a sender that states none. No group reaches it. */
   public static final long ANY_ATTEMPT = Long.MAX_VALUE;
 }

@@ -10,23 +10,23 @@ import java.util.Iterator;
 import java.util.stream.Stream;
 
 /**
- * An action of a request on the keys of a range. The sender needs the right to do it with each key
- * that the range can contain.
+ * A request's read or write access to a range of keys, for authorization and routing. The sender
+ * needs the right to do it with each key that the range can contain.
  *
  * @param action {@link Action#READ_KEYS} or {@link Action#WRITE_KEYS}
  */
 public record KeyAccess(Action action, KeyRange range) {
-  /** Returns the need of a request that reads or compares. */
+  /** Returns the access of a request that reads or compares. */
   public static KeyAccess toRead(KeyRange range) {
     return new KeyAccess(Action.READ_KEYS, range);
   }
 
-  /** Returns the need of a request that changes keys. */
+  /** Returns the access of a request that changes keys. */
   public static KeyAccess toWrite(KeyRange range) {
     return new KeyAccess(Action.WRITE_KEYS, range);
   }
 
-  /** Returns the needs of a command with which a client changes keys. */
+  /** Returns the accesses of a command with which a client changes keys. */
   public static Stream<KeyAccess> of(Command command) {
     return switch (command) {
       case Command.Change change -> of(change);
@@ -49,7 +49,7 @@ public record KeyAccess(Action action, KeyRange range) {
     };
   }
 
-  /** Returns the needs of a change. Its precondition tells whether the key exists. */
+  /** Returns the accesses of a change. Its precondition reveals whether the key exists. */
   private static Stream<KeyAccess> of(Command.Change change) {
     Key key = change.key();
     KeyAccess write = toWrite(KeyRange.of(key));
@@ -58,7 +58,7 @@ public record KeyAccess(Action action, KeyRange range) {
         : Stream.of(write, toRead(KeyRange.of(key)));
   }
 
-  /** Decides whether the rights are all that is needed. */
+  /** Decides whether the rights allow all the accesses. */
   public static Decision decide(Rights rights, Stream<KeyAccess> needs) {
     Decision decision = Decision.ALLOWED;
     Iterator<KeyAccess> each = needs.iterator();

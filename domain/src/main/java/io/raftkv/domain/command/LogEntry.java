@@ -1,7 +1,7 @@
 package io.raftkv.domain.command;
 
 /**
- * A batch and its position in the log.
+ * A batch of commands and its position in the log.
  *
  * @param term the term of the leader that appended the entry; 0 on a standalone server
  * @param index the position in the log; higher than the index of every earlier entry

@@ -31,7 +31,6 @@ public sealed interface Outcome {
    * @param versions the version of the key after each change, in order; 0 after a delete
    */
   record BatchApplied(long revision, List<Long> versions) implements Outcome {
-    /** Copies the list. */
     public BatchApplied {
       versions = List.copyOf(versions);
     }
@@ -45,7 +44,6 @@ public sealed interface Outcome {
    * @param effects the effects of the applied changes, in order
    */
   record TxnApplied(long revision, boolean succeeded, List<Effect> effects) implements Outcome {
-    /** Copies the list. */
     public TxnApplied {
       effects = List.copyOf(effects);
     }
@@ -103,13 +101,13 @@ public sealed interface Outcome {
   record TooManyClients() implements Outcome {}
 
   /**
-   * The directory was changed.
+   * The auth state was changed.
    *
-   * @param directoryRevision the directory's revision after the change
+   * @param directoryRevision the auth revision after the change
    */
   record AccessChanged(long directoryRevision) implements Outcome {}
 
-  /** The directory refused the change. Nothing was changed. */
+  /** The auth state refused the change. Nothing was changed. */
   record AccessRefused(AccessRefusal why) implements Outcome {}
 
   /** The sender may not have the command applied. Nothing was changed. */
@@ -152,7 +150,6 @@ public sealed interface Outcome {
    */
   record OrderedTxnApplied(long revision, List<Boolean> path, List<Long> effects)
       implements Outcome {
-    /** Copies the lists. */
     public OrderedTxnApplied {
       path = List.copyOf(path);
       effects = List.copyOf(effects);
@@ -182,16 +179,16 @@ public sealed interface Outcome {
   record RevisionNotReached(long storeRevision) implements Outcome {}
 
   /**
-   * Another group serves some of the command's keys, or a transaction over several shards has
-   * claimed them. Nothing was changed.
+   * Another group serves some of the command's keys, or a transaction over several shards has an
+   * intent on them. Nothing was changed.
    */
   record WrongShard() implements Outcome {}
 
   /**
    * A {@link Command.ShardOp} or {@link Command.TwoPhaseOp} was applied, or had been before.
    *
-   * @param number the id of an added shard, the new attempt of an advanced one, the number of
-   *     discarded keys, or otherwise the group's revision
+   * @param number the id of an added shard, the shard's epoch after a change of stage, the number
+   *     of discarded keys, or otherwise the group's revision
    * @param hasMore whether the same step must follow, because it did only a part
    */
   record ShardCommandApplied(long number, boolean hasMore) implements Outcome {}

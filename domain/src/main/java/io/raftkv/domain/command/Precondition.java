@@ -28,7 +28,6 @@ public sealed interface Precondition {
    * has no ABA problem.
    */
   record RevisionIn(List<Long> revisions) implements Precondition {
-    /** Copies the list. */
     public RevisionIn {
       revisions = List.copyOf(revisions);
     }

@@ -10,23 +10,23 @@ import org.jspecify.annotations.Nullable;
 /**
  * A step of a transaction over several shards, which is committed in two phases.
  *
- * <p>The transaction takes a {@link TxnIntent} in each group, in its home first. A {@link Commit}
- * in the home's log is the decision. It succeeds only while the home has the claim, so anybody can
- * abort the transaction by settling that claim without edits.
+ * <p>The transaction prepares a {@link TxnIntent} in each group, in its primary group first. A
+ * {@link Commit} in the primary's log is the decision. It succeeds only while the primary has the
+ * intent, so anybody can abort the transaction by resolving that intent without mutations.
  */
 public sealed interface TwoPhaseCommand {
   /**
-   * Claims keys. The outcome is {@code WrongShard} if some are not here, or not free. This step
-   * must never be sent twice: it would revive a transaction that was aborted.
+   * Prepares an intent on the keys. The outcome is {@code WrongShard} if some are not here, or not
+   * free. This step must never be sent twice: it would revive a transaction that was aborted.
    */
   record Prepare(UUID id, long home, KeyRanges keys) implements TwoPhaseCommand {}
 
   /**
-   * Commits the transaction at its home. It is refused if the transaction was aborted.
+   * Commits the transaction in its primary group. It is refused if the transaction was aborted.
    *
-   * @param own the edits of the home, which are made now
-   * @param owed the edits of all other groups that have a claim
-   * @param answer what to remember for retries; null if the request has no id
+   * @param own the mutations of the primary, which are applied now
+   * @param owed the mutations of all other groups that have an intent
+   * @param answer the outcome to remember for retries; null if the request has no id
    */
   record Commit(
       UUID id,
@@ -34,7 +34,6 @@ public sealed interface TwoPhaseCommand {
       List<TxnIntent.ShardWrites> owed,
       @Nullable RecordedOutcome answer)
       implements TwoPhaseCommand {
-    /** Copies the lists. */
     public Commit {
       own = List.copyOf(own);
       owed = List.copyOf(owed);
@@ -49,29 +48,28 @@ public sealed interface TwoPhaseCommand {
   record RecordedOutcome(String client, long sequence, Outcome outcome) {}
 
   /**
-   * Makes the edits and frees the keys. If the claim is gone, nothing happens, and the outcome has
-   * the number 0 in place of a revision. The step is refused at the home of a committed
-   * transaction.
+   * Applies the mutations and frees the keys. If the intent is gone, nothing happens, and the
+   * outcome has the number 0 in place of a revision. The step is refused in the primary group of a
+   * committed transaction.
    */
   record Resolve(UUID id, List<Mutation> edits) implements TwoPhaseCommand {
-    /** Copies the list. */
     public Resolve {
       edits = List.copyOf(edits);
     }
   }
 
-  /** Drops the record of a committed transaction, once all other groups have settled it. */
+  /** Drops the record of a committed transaction, once all other groups have resolved it. */
   record Forget(UUID id) implements TwoPhaseCommand {}
 
   /**
-   * Grants no claims for this time; 0 ends a pause. The outcome has the number of all claims so
-   * far, and tells whether some are still open.
+   * Refuses to prepare intents for this time; 0 ends a pause. The outcome has the number of all
+   * intents so far, and tells whether some are still open.
    */
   record PausePrepares(long millis) implements TwoPhaseCommand {}
 
   /**
    * Remembers the outcome of a deletion that other groups have completed, so that this group
-   * refuses its late {@linkplain Fence#partOf parts}. The step needs no claim. The outcome is
+   * refuses its late {@linkplain Fence#partOf parts}. The step needs no intent. The outcome is
    * {@code WrongShard} if some of the keys are not here.
    */
   record RecordOutcome(KeyRanges keys, RecordedOutcome answer) implements TwoPhaseCommand {}

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Two lists of steps, and the conditions that choose one of them. A step can have branches itself.
+ * The body of an etcd-style transaction: two lists of steps, and the conditions that choose one of
+ * them. A step can have branches itself.
  *
  * @param then the steps if all conditions hold
  * @param otherwise the steps if a condition fails
@@ -119,7 +120,7 @@ public record TxnTree(List<Condition> conditions, List<Step> then, List<Step> ot
     }
   }
 
-  /** Returns what the branches do, whichever path is chosen. */
+  /** Returns the accesses of all branches, whichever path is chosen. */
   Stream<KeyAccess> needs() {
     return Stream.concat(
         conditions.stream().map(condition -> KeyAccess.toRead(condition.range())),

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * described there must be opened first; here a client's first request does this. Time comes from
  * the log, so every replica forgets a client at the same entry.
  *
- * <p>The apply thread uses it. Other threads may only {@link #recall} and ask {@link #leavesRoom}.
+ * <p>The apply thread uses it. Other threads may only {@link #recall} and call {@link #leavesRoom}.
  */
 @DomainOnly
 public final class ClientTable {
@@ -94,7 +94,7 @@ public final class ClientTable {
     }
   }
 
-  /** Returns the outcome to answer without applying the command, or null if it must be applied. */
+  /** Returns the outcome to return without applying the command, or null if it must be applied. */
   public @Nullable Outcome answer(@Nullable AuthContext sender, Command.Idempotent once) {
     RequestId whole = once.fence() == null ? null : once.fence().partOf();
     Outcome ofWhole = whole == null ? null : answer(sender, whole, once.command());
@@ -120,8 +120,9 @@ public final class ClientTable {
   }
 
   /**
-   * Returns whether the users hold less than they leave free, so that the client of one of them may
-   * have another request remembered. They can thus take half of what the others leave.
+   * Returns whether a client of these users may have another request remembered. That is so while
+   * the users take less of the table than is still free. They can thus take half of what the other
+   * users leave.
    */
   public synchronized boolean leavesRoom(Predicate<UUID> users, String name, long bytesMax) {
     long freeClients =
@@ -146,7 +147,7 @@ public final class ClientTable {
         : outcome;
   }
 
-  /** Returns the answer to a command whose id has had this outcome before. */
+  /** Returns the outcome of a command whose id has had this outcome before. */
   static Outcome answerOf(Command command, Outcome known) {
     return known instanceof Outcome.RequestForgotten || fits(command, known)
         ? known

@@ -7,7 +7,7 @@ import io.raftkv.domain.command.RequestId;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The rules by which a request that comes again is recognised and answered. */
+/** The rules for deduplication: how a retried request is recognised, and which outcome it gets. */
 public final class DedupRules {
   private DedupRules() {}
 
@@ -29,7 +29,7 @@ public final class DedupRules {
     }
   }
 
-  /** Returns the answer to a command whose id has had this outcome before. */
+  /** Returns the outcome of a command whose id has had this outcome before. */
   public static Outcome answerOf(Command command, Outcome known) {
     return ClientTable.answerOf(command, known);
   }

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Packs the outcomes that clients may ask for again into few bytes: a number takes one byte for
- * each seven bits. Only memory has this format; the disk and the network have another one. {@link
+ * Packs the outcomes in the {@link ClientTable} into few bytes: a number takes one byte for each
+ * seven bits. Only memory has this format; the disk and the network have another one. {@link
  * OutcomeUnpacker} reads it. Not thread-safe.
  */
 final class OutcomePacker {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Predicate;
 
-/** The part of the remembered requests that each user has. Not thread-safe. */
+/** Each user's share of the {@link ClientTable}, in clients and bytes. Not thread-safe. */
 final class SessionQuotas {
   private final Map<UUID, Share> ofUsers = new HashMap<>();
 

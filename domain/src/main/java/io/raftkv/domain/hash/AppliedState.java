@@ -3,7 +3,8 @@ package io.raftkv.domain.hash;
 import io.raftkv.domain.command.Command;
 
 /**
- * The state of the store at one moment, in numbers.
+ * A summary of the state machine after a log entry: term, index, revision and hash. Also called a
+ * view.
  *
  * @param appliedTerm the term of the last applied log entry; 0 before the first entry, and on a
  *     standalone server
@@ -12,8 +13,8 @@ import io.raftkv.domain.command.Command;
  * @param keys the number of keys
  * @param clockMillis the replicated time, which comes from the leaders' clocks, in milliseconds
  *     since the epoch
- * @param hash the hash over keys, values, versions, revisions, deadlines, leases, the directory and
- *     remembered requests
+ * @param hash the hash over keys, values, versions, revisions, deadlines, leases, the auth state
+ *     and remembered requests
  * @param storeId the store's identity, a random number; {@link Command#NO_STORE_ID} until the first
  *     use. The hash does not cover it, so a restored state has the same hash and another identity
  * @param restored whether the state comes from a backup or a recovery from a lost quorum, and

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Writes the entries about shards as the bytes that the {@link StateHash} covers. */
 @DomainOnly
 public final class ShardDigest {
-  /** Tells these entries from all others, which begin with other numbers. */
+  /** Distinguishes these entries from all others, which begin with other numbers. */
   private static final int SHARD = -9;
 
   private ByteBuffer out = ByteBuffer.allocate(256).putInt(SHARD);

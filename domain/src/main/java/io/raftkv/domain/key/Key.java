@@ -71,7 +71,6 @@ public final class Key implements Comparable<Key> {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  /** Returns whether this key begins with the prefix. */
   public boolean startsWith(byte[] prefix) {
     return bytes.length >= prefix.length
         && Arrays.equals(bytes, 0, prefix.length, prefix, 0, prefix.length);

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyRange(
     @Nullable Key from, boolean fromInclusive, @Nullable Key to, boolean toInclusive) {
-  /** The range of all keys. */
   public static final KeyRange ALL = new KeyRange(null, true, null, true);
 
   /** Returns the range of all keys that begin with the prefix. */
@@ -38,7 +37,6 @@ public record KeyRange(
     return (from == null ? 0 : from.size()) + (to == null ? 0 : to.size());
   }
 
-  /** Returns whether the range contains the key. */
   public boolean contains(Key key) {
     return reachesDownTo(key) && reachesUpTo(key);
   }

@@ -14,10 +14,8 @@ import org.jspecify.annotations.Nullable;
  *     upper bound, or none. Two neighbours have at least one key between them
  */
 public record KeyRanges(List<KeyRange> parts) {
-  /** The set of all keys. */
   public static final KeyRanges ALL = new KeyRanges(List.of(KeyRange.ALL));
 
-  /** The set without keys. */
   public static final KeyRanges NONE = new KeyRanges(List.of());
 
   private static final Key LEAST = Key.wrap(new byte[1]);
@@ -86,17 +84,14 @@ public record KeyRanges(List<KeyRange> parts) {
     return part.from() == null ? LEAST : part.from();
   }
 
-  /** Returns whether the set has all keys. */
   public boolean isAll() {
     return parts.size() == 1 && parts.getFirst().from() == null && parts.getFirst().to() == null;
   }
 
-  /** Returns whether the set has no keys. */
   public boolean isEmpty() {
     return parts.isEmpty();
   }
 
-  /** Returns whether the set has the key. */
   public boolean contains(Key key) {
     int at = lastFrom(key);
     return at >= 0 && parts.get(at).reachesUpTo(key);

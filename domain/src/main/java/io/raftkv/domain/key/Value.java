@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An immutable byte string, possibly empty. The store keeps values and never interprets them. */
 public final class Value implements Comparable<Value> {
-  /** The empty value. */
   public static final Value EMPTY = new Value(new byte[0]);
 
   private final byte[] bytes;

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param id a positive number
  * @param timeToLiveMillis the time for which a renewal extends the lease
- * @param grantIndex the index of the log entry that granted the lease; it tells this lease from
- *     earlier ones with the same id
+ * @param grantIndex the index of the log entry that granted the lease; it distinguishes this lease
+ *     from earlier ones with the same id
  * @param owner null in a copy, and if the grant named no owner
  */
 public record Lease(long id, long timeToLiveMillis, long grantIndex, @Nullable LeaseOwner owner) {
@@ -37,7 +37,10 @@ public record Lease(long id, long timeToLiveMillis, long grantIndex, @Nullable L
     return timeToLiveMillis >= COPY;
   }
 
-  /** Returns the time to live of copies of this lease. It tells them from those of other leases. */
+  /**
+   * Returns the time to live of copies of this lease. It distinguishes them from those of other
+   * leases.
+   */
   public long timeToLiveOfCopies() {
     return isCopy() ? timeToLiveMillis : COPY + grantIndex;
   }

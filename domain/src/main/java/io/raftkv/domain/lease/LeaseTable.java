@@ -51,12 +51,10 @@ public final class LeaseTable {
     return leases.get(id);
   }
 
-  /** Returns whether no lease exists. */
   public boolean isEmpty() {
     return leases.isEmpty();
   }
 
-  /** Returns the number of leases. */
   public int size() {
     return leases.size();
   }
@@ -81,7 +79,7 @@ public final class LeaseTable {
   }
 
   /**
-   * Tells the listener of each lease that ends in this table, on the apply thread. Returns the
+   * Notifies the listener of each lease that ends in this table, on the apply thread. Returns the
    * action that removes the listener.
    */
   public Runnable onEnd(Consumer<Lease> listener) {

@@ -35,14 +35,14 @@ public final class ChangeHistory {
   private final Map<Long, Long> movedBytes = new HashMap<>();
 
   /**
-   * The kept revisions. Readers see either all of a leap or nothing of it.
+   * The kept revisions. Readers see either all of a revision bump or nothing of it.
    *
-   * @param earlier those before the last leaps, the oldest first; usually there were no leaps
+   * @param earlier those before the last bumps, the oldest first; usually there were no bumps
    * @param begun the revision before the first one in the window
    */
   private record Kept(List<Span> earlier, long begun, Window window) {}
 
-  /** The revisions between two leaps. There may be none. */
+  /** The revisions between two bumps. There may be none. */
   private record Span(long first, long last, Window window) {}
 
   /** Revisions in chunks of equal size, so that a revision is located without a search. */
@@ -76,14 +76,14 @@ public final class ChangeHistory {
   public void leapTo(long revision) {
     Kept before = all;
     List<Span> spans = new ArrayList<>(before.earlier());
-    if (spans.isEmpty() || newest > before.begun()) { // else the last leap becomes longer
+    if (spans.isEmpty() || newest > before.begun()) { // else the last bump becomes longer
       spans.add(new Span(Math.max(floor, before.begun()) + 1, newest, before.window()));
     }
     newest = revision;
     all = new Kept(List.copyOf(spans), revision, new Window(revision >>> CHUNK_BITS, List.of()));
   }
 
-  /** Returns the revision itself, or the first one after it if the history leaps over it. */
+  /** Returns the revision itself, or the first one after it if the history skips it. */
   public long afterLeap(long revision) {
     Kept now = all;
     List<Span> spans = now.earlier();
@@ -91,7 +91,7 @@ public final class ChangeHistory {
     for (int i = 0; i < spans.size(); i++) {
       long next = i + 1 < spans.size() ? spans.get(i + 1).first() : now.begun() + 1;
       if (found > spans.get(i).last() && found < next) {
-        found = next; // which may be left out by the next leap
+        found = next; // which may be left out by the next bump
       }
     }
     return found;

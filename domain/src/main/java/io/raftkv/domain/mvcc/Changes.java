@@ -3,7 +3,7 @@ package io.raftkv.domain.mvcc;
 import java.util.List;
 
 /**
- * All changes of one revision.
+ * All changes of keys at one revision, as watches receive them.
  *
  * @param revision the revision that the changes created
  * @param index the index of the log entry
@@ -16,7 +16,6 @@ public record Changes(
   /** The approximate memory for a revision besides its changes, in bytes. */
   private static final int OVERHEAD_BYTES = 64;
 
-  /** Copies the list. */
   public Changes {
     changes = List.copyOf(changes);
   }

@@ -8,7 +8,7 @@ import io.raftkv.domain.key.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Judges the conditions under which a command is applied. */
+/** Evaluates a command's comparisons and preconditions against a key's current version. */
 @DomainOnly
 public final class Conditions {
   private Conditions() {}

@@ -28,7 +28,7 @@ public record KeyChange(
     if (previous == null || previous.isTombstone()) {
       return null;
     }
-    // Clients have never seen the version that marks the end of a lease during a move.
+    // Clients have never seen the version that marks the end of a lease during a transfer.
     VersionedValue leased =
         previous.deadlineMillis() == VersionedValue.LEASE_ENDED_MILLIS ? previous.previous() : null;
     return leased != null && leased.lease() != Command.NO_LEASE ? leased : previous;
@@ -44,7 +44,6 @@ public record KeyChange(
     return OVERHEAD_BYTES + key.size() + now.bytesReplacedOf(before);
   }
 
-  /** The kinds of changes. */
   public enum Kind {
     /** The key was written. */
     PUT,

@@ -20,7 +20,6 @@ public final class KeyCounter {
     this.history = history;
   }
 
-  /** Returns the keys that this object counts. */
   public KeySpace keySpace() {
     return keySpace;
   }

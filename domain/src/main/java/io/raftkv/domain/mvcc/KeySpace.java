@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ordered map from keys to their versions.
+ * The MVCC store: an ordered map from keys to their versions.
  *
  * <p>The apply thread writes while any number of threads read without locks. New versions are
  * linked in front of the old ones before their revision is published. So a reader at a published
@@ -54,7 +54,6 @@ public final class KeySpace {
     }
   }
 
-  /** Creates an empty key space. */
   @DomainOnly
   public KeySpace(Supplier<Retention> limits) {
     this.limits = limits;
@@ -97,7 +96,7 @@ public final class KeySpace {
     counted = new Counted(newest.root(), revision);
   }
 
-  /** Returns the lowest revision at which reads get complete answers. */
+  /** Returns the lowest revision at which reads get complete results. */
   public long floor() {
     return floor;
   }
@@ -162,7 +161,7 @@ public final class KeySpace {
     return pin;
   }
 
-  /** The versions that a write under way needs for its answer. Thread-safe. */
+  /** The versions that a write under way needs for its reply. Thread-safe. */
   public final class Pin implements AutoCloseable {
     private final long from;
 
@@ -170,7 +169,7 @@ public final class KeySpace {
       this.from = from;
     }
 
-    /** Returns whether the keys are complete at the revision. Ask after the read. */
+    /** Returns whether the keys are complete at the revision. Call this after the read. */
     public boolean covers(KeySpace keys, long revision) {
       return keys == KeySpace.this && from <= revision && holds(revision);
     }
@@ -210,9 +209,7 @@ public final class KeySpace {
     images.removeIf(image -> image.spoil(key, next));
   }
 
-  /**
-   * Returns the memory of the older versions as of the last entry, in bytes. Any thread may ask.
-   */
+  /** Returns the memory of the older versions as of the last entry, in bytes. Thread-safe. */
   public long historyBytes() {
     return publishedHistoryBytes;
   }

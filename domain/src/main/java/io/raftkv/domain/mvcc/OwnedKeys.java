@@ -4,7 +4,7 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import java.util.function.Predicate;
 
-/** The keys that one group serves, as of one revision. For one thread. */
+/** A reader of the keys that one group serves, as of one revision. For one thread. */
 public interface OwnedKeys extends AutoCloseable {
   /** Returns the ranges that the group serves. */
   KeyRanges held();

@@ -3,7 +3,7 @@ package io.raftkv.domain.mvcc;
 import io.raftkv.domain.snapshot.StateImage;
 
 /**
- * The limits for history. The oldest history is dropped as soon as one limit is exceeded.
+ * The limits for the MVCC history. The oldest history is dropped as soon as one limit is exceeded.
  *
  * @param revisions the number of past revisions that can be read
  * @param bytes the approximate memory for superseded versions

@@ -146,7 +146,6 @@ public sealed class VersionedValue {
     return deadlineMillis;
   }
 
-  /** Returns whether the key has a deadline. */
   public boolean hasDeadline() {
     return deadlineMillis != Command.NO_DEADLINE;
   }

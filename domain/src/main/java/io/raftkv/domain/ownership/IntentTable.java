@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The claims that transactions over several shards have in one group. The apply thread changes
- * them; any thread may call the public methods.
+ * The intents (key locks of two-phase commit) that transactions over several shards have in one
+ * group. The apply thread changes them; any thread may call the public methods.
  */
 public final class IntentTable {
   private static final ShardEntry.PrepareGate UNUSED = new ShardEntry.PrepareGate(0, 0);
@@ -24,19 +24,19 @@ public final class IntentTable {
   private ShardEntry.PrepareGate gate = UNUSED;
   private volatile List<TxnIntent> open = List.of();
 
-  /** The open claims, and those whose edits readers cannot see yet. */
+  /** The open intents, and those whose mutations readers cannot see yet. */
   private volatile List<TxnIntent> forReaders = List.of();
 
   IntentTable(StateHash hash) {
     this.hash = hash;
   }
 
-  /** Returns the claims that are not settled, and the records of committed transactions. */
+  /** Returns the intents that are not resolved, and the records of committed transactions. */
   public List<TxnIntent> open() {
     return open;
   }
 
-  /** Returns the claim of the transaction; null if it has none here. */
+  /** Returns the intent of the transaction; null if it has none here. */
   public @Nullable TxnIntent find(UUID id) {
     return open.stream().filter(claim -> claim.id().equals(id)).findFirst().orElse(null);
   }
@@ -57,13 +57,13 @@ public final class IntentTable {
         .toList();
   }
 
-  /** Lets readers pass the settled claims. Call this method after the view was published. */
+  /** Lets readers pass the resolved intents. Call this method after the view was published. */
   @DomainOnly
   public void publish() {
     forReaders = open;
   }
 
-  /** Returns whether some key of the range is claimed. */
+  /** Returns whether some key of the range has an intent. */
   @DomainOnly
   public boolean block(KeyRange range) {
     for (TxnIntent claim : open) {
@@ -74,7 +74,7 @@ public final class IntentTable {
     return false;
   }
 
-  /** Returns whether one of the keys is claimed. */
+  /** Returns whether one of the keys has an intent. */
   public boolean blockAny(Iterable<Key> keys) {
     if (!open.isEmpty()) {
       for (Key key : keys) {

@@ -11,8 +11,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 
 /**
- * The shards that may have keys of each lease, so that nobody has to ask all shards about a lease.
- * The first group notes a shard before it gets its copy. The apply thread writes, any thread reads.
+ * The shards that may have keys of each lease, so that nobody has to query all shards about a
+ * lease. The first group notes a shard before it gets its copy. The apply thread writes, any thread
+ * reads.
  */
 public final class LeaseShardIndex {
   private final StateHash hash;

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys that a group serves, and in the first group also the table of shards. The apply thread
- * changes it; any thread may read it.
+ * The keys that a group serves, and in the first group also the shard map. The apply thread changes
+ * it; any thread may read it.
  */
 public final class ShardOwnership {
   private final StateHash hash;
@@ -48,22 +48,21 @@ public final class ShardOwnership {
     return held;
   }
 
-  /** Returns the latest attempt to move keys from here or to here. */
+  /** Returns the latest epoch of a transfer from this group or to it. */
   public long attempt() {
     return attempt;
   }
 
-  /** Returns the table of shards, by ascending id. */
+  /** Returns the shard map, by ascending id. */
   public List<Shard> shards() {
     return map.all();
   }
 
-  /** Returns the table of shards. */
   public ShardMap map() {
     return map;
   }
 
-  /** Returns the claims of transactions over several shards. */
+  /** Returns the intents of transactions over several shards. */
   public IntentTable claims() {
     return claims;
   }
@@ -116,7 +115,7 @@ public final class ShardOwnership {
     }
   }
 
-  /** Returns whether a write with this fence may have missed a move of the group. */
+  /** Returns whether a write with this fence may have missed a transfer of the group. */
   @DomainOnly
   public boolean hasMovedPast(@Nullable Fence fence) {
     return fence == null ? requiresFences : attempt >= fence.nextAttempt();
@@ -128,8 +127,8 @@ public final class ShardOwnership {
   }
 
   /**
-   * Returns whether the group serves all keys that the command can read or change, and none is
-   * claimed.
+   * Returns whether the group serves all keys that the command can read or change, and none has an
+   * intent.
    */
   @DomainOnly
   public boolean admits(Command command) {
@@ -137,12 +136,12 @@ public final class ShardOwnership {
         || KeyAccess.of(command).allMatch(need -> isFree(need.range()));
   }
 
-  /** Returns whether the group serves the key, and no transaction has claimed it. */
+  /** Returns whether the group serves the key, and no transaction has an intent on it. */
   public boolean isFree(Key key) {
     return holds(key) && (claims.open().isEmpty() || !claims.block(KeyRange.of(key)));
   }
 
-  /** Returns whether the group serves all keys of the range, and none is claimed. */
+  /** Returns whether the group serves all keys of the range, and none has an intent. */
   @DomainOnly
   public boolean isFree(KeyRange range) {
     return held.covers(range) && !claims.block(range);
@@ -250,8 +249,8 @@ public final class ShardOwnership {
   }
 
   /**
-   * Returns whether the attempt is the latest one, and notes it. The group of a new shard begins
-   * without keys. Only the first group has had a table, and so a last id.
+   * Returns whether the epoch is the latest one, and notes it. The group of a new shard begins
+   * without keys. Only the first group has had a shard map, and so a last id.
    */
   @DomainOnly
   public boolean isLatest(long from) {
@@ -268,12 +267,12 @@ public final class ShardOwnership {
     return lastId;
   }
 
-  /** Returns the number of another attempt, which no move has had. */
+  /** Returns a new epoch, which no transfer has had. */
   public long nextAttempt() {
     return 1 + shards().stream().mapToLong(Shard::attempt).reduce(attempt, Math::max);
   }
 
-  /** Replaces the table. */
+  /** Replaces the shard map. */
   @DomainOnly
   public void replace(ShardMap next) {
     Set<ShardEntry> gone = new HashSet<>(entries(map));

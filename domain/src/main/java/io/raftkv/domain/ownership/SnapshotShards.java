@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * The table of shards in a snapshot, and its own keys. A backup holds all keys, whatever shards its
- * table names.
+ * The shard map in a snapshot, and the ranges that the snapshot's group owns. A backup holds all
+ * keys, whatever shards its shard map names.
  *
  * @param held the ranges of which the snapshot has the current keys
  */
 public record SnapshotShards(KeyRanges held, ShardMap map) {
-  /** The attempt in which the shards of a restored store count as filled. */
+  /** The epoch in which the shards of a restored store count as filled. */
   private static final long ATTEMPT = 1;
 
   /** Returns the layout that these entries of a snapshot describe. */
@@ -33,7 +33,8 @@ public record SnapshotShards(KeyRanges held, ShardMap map) {
   }
 
   /**
-   * Returns the table without any move: all shards with keys serve, and the others are gone.
+   * Returns the shard map without any transfer: all shards with keys serve, and the others are
+   * gone.
    *
    * @param replicas returns the nodes of a shard
    */

@@ -9,8 +9,8 @@ import java.util.List;
 
 /**
  * Remembers when ranges of keys came to a group and left it, so that watches can follow their keys
- * from group to group. It is no part of the replicated state: a watch whose node has forgotten its
- * way begins anew. The apply thread writes, any thread reads.
+ * from group to group. It is no part of the replicated state: a watch whose node has forgotten the
+ * entries that it needs begins anew. The apply thread writes, any thread reads.
  */
 public final class TransferJournal {
   /** The number of entries to remember. No watch can be resumed before the oldest. */
@@ -29,15 +29,15 @@ public final class TransferJournal {
   /**
    * A range that came or left.
    *
-   * @param revision the revision of the move in this group. No key changes at that revision
+   * @param revision the revision of the transfer in this group. No key changes at that revision
    */
   public record Entry(RangeTransfer move, KeyRange range, boolean came, long revision) {
-    /** Returns the keys that the group serves after this move, given those before. */
+    /** Returns the keys that the group serves after this transfer, given those before. */
     public KeyRanges after(KeyRanges held) {
       return came ? with(held) : held.without(range);
     }
 
-    /** Returns the keys that the group served before this move, given those after. */
+    /** Returns the keys that the group served before this transfer, given those after. */
     public KeyRanges before(KeyRanges held) {
       return came ? held.without(range) : with(held);
     }

@@ -6,9 +6,9 @@ import io.raftkv.domain.key.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A write of a transaction over several shards. All its conditions were judged before. */
+/** A write of a transaction over several shards. All its conditions were evaluated before. */
 public sealed interface Mutation {
-  /** Returns the keys that the edit can change. */
+  /** Returns the keys that the mutation can change. */
   KeyRange range();
 
   /**
@@ -35,7 +35,7 @@ public sealed interface Mutation {
   /** Deletes the keys of a range. */
   record Delete(KeyRange range) implements Mutation {}
 
-  /** Returns the approximate size of the edits in memory and in the log, in bytes. */
+  /** Returns the approximate size of the mutations in memory and in the log, in bytes. */
   static int approximateBytes(List<Mutation> edits) {
     int sum = 16;
     for (Mutation edit : edits) {

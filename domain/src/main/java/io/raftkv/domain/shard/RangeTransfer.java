@@ -1,7 +1,7 @@
 package io.raftkv.domain.shard;
 
 /**
- * One of the two moves of a shard's keys: to its own group, or later away from it.
+ * Identifies one of the two transfers of a shard's keys: to its own group, or later away from it.
  *
  * @param shard the id of the shard
  */

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A row in the table of shards, which the first group holds. Each shard has a group of its own. The
- * keys that no row names are in the first group.
+ * A range of keys with its replicas: a row of the shard map, which the first group holds. Each
+ * shard has a group of its own. The keys that no row names are in the first group.
  *
  * @param id a positive number, which no other shard ever has
  * @param range the keys of the shard; not empty
- * @param attempt the latest attempt to move the keys; 0 before the first
+ * @param attempt the latest epoch of a transfer of the keys; 0 before the first
  * @param sinceMillis the replicated time at which this stage began, in milliseconds since the epoch
  * @param replicas the addresses of the nodes that are to hold the keys, by name. The first ones
  *     create the shard's group, which has to follow each later change; empty on a standalone server
@@ -32,7 +32,7 @@ public record Shard(
     long partner,
     boolean automatic)
     implements ShardEntry {
-  /** The part of its life in which a shard is. */
+  /** The stage in a shard's life cycle. */
   public enum Stage {
     /** The keys move from the partner to the shard's own group. */
     FILLING(0),
@@ -99,12 +99,12 @@ public record Shard(
     return stage != Stage.ENDED;
   }
 
-  /** Returns the move that is under way, or the last one. */
+  /** Returns the transfer that is under way, or the last one. */
   public RangeTransfer move() {
     return new RangeTransfer(id, stage.compareTo(Stage.RETURNING) >= 0);
   }
 
-  /** Returns the same shard in a later attempt. */
+  /** Returns the same shard in a later epoch. */
   public Shard withAttempt(long next) {
     return new Shard(id, range, stage, next, sinceMillis, replicas, partner, automatic);
   }
@@ -124,12 +124,14 @@ public record Shard(
     return stage == Stage.FILLING || stage == Stage.RETURNING;
   }
 
-  /** Returns the group that gives the keys away in the current move, or did so in the last one. */
+  /**
+   * Returns the group that gives the keys away in the current transfer, or did so in the last one.
+   */
   public long source() {
     return move().back() ? id : partner;
   }
 
-  /** Returns the group that takes the keys in the current move, or did so in the last one. */
+  /** Returns the group that takes the keys in the current transfer, or did so in the last one. */
   public long target() {
     return move().back() ? partner : id;
   }

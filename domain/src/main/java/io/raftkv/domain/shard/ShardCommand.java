@@ -8,18 +8,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A step by which shards come, go and get their keys. Every step can be repeated: a second time it
- * changes nothing, or does the rest.
+ * A step that adds, merges or removes shards, or transfers keys between groups. Every step can be
+ * repeated: a second time it changes nothing, or does the rest.
  *
  * <p>Keys move in this order. The target takes a copy, part by part, while the source still serves
- * them. Then the source releases them, the target takes what has changed meanwhile, and holds them.
- * In the end the source discards its copy.
+ * them. Then the source releases them, the target takes what has changed meanwhile, and acquires
+ * them. In the end the source discards its copy.
  *
  * <p>The node that moves keys may fail at any time, and another one begins anew. So the steps name
- * their attempt, and a group refuses those of an attempt before the latest that it knows.
+ * their epoch, and a group refuses those of an epoch before the latest that it knows.
  */
 public sealed interface ShardCommand {
-  /** A step that changes the table in the first group. */
+  /** A step that changes the shard map in the first group. */
   sealed interface MapCommand extends ShardCommand {}
 
   /**
@@ -31,7 +31,6 @@ public sealed interface ShardCommand {
    */
   record Add(KeyRange range, Map<String, String> replicas, boolean automatic)
       implements MapCommand {
-    /** Copies the map. */
     public Add {
       replicas = Map.copyOf(replicas);
     }
@@ -42,7 +41,7 @@ public sealed interface ShardCommand {
     }
   }
 
-  /** Begins another attempt to move the keys of a shard, or continues in another stage. */
+  /** Begins another epoch of the transfer of a shard's keys, or continues in another stage. */
   record SetStage(long id, Shard.Stage stage, boolean nextAttempt) implements MapCommand {}
 
   /**
@@ -51,7 +50,6 @@ public sealed interface ShardCommand {
    * @param replicas as in {@link Shard#replicas}
    */
   record SetReplicas(long id, Map<String, String> replicas) implements MapCommand {
-    /** Copies the map. */
     public SetReplicas {
       replicas = Map.copyOf(replicas);
     }
@@ -77,21 +75,21 @@ public sealed interface ShardCommand {
   record Remove(long id) implements MapCommand {}
 
   /**
-   * Gives the present attempt of a move a higher number, which is the outcome. It is refused if
-   * another attempt has begun since.
+   * Gives the present epoch of a transfer a higher number, which is the outcome. It is refused if
+   * another epoch has begun since.
    */
   record Renumber(long id, long attempt) implements MapCommand {}
 
   /**
-   * Ends a move whose source still serves the keys, and refuses to release them in this attempt. A
-   * new shard is removed, and a merging one serves again. It is refused if another attempt has
+   * Ends a transfer whose source still serves the keys, and refuses to release them in this epoch.
+   * A new shard is removed, and a merging one serves again. It is refused if another epoch has
    * begun since.
    */
   record Cancel(long id, long attempt) implements MapCommand {}
 
   /**
-   * The group no longer serves the keys of the range. While some of them are claimed, the step only
-   * pauses further claims, and must be repeated.
+   * The group no longer serves the keys of the range. While some of them have intents, the step
+   * only pauses further intents, and must be repeated.
    */
   record Release(long attempt, RangeTransfer move, KeyRange range) implements ShardCommand {}
 
@@ -107,7 +105,6 @@ public sealed interface ShardCommand {
       List<TransferredKey> arrivals,
       long revision)
       implements ShardCommand {
-    /** Copies the lists. */
     public Ingest {
       leases = List.copyOf(leases);
       arrivals = List.copyOf(arrivals);
@@ -115,7 +112,7 @@ public sealed interface ShardCommand {
   }
 
   /**
-   * Appends to the value of an adopted key that is too large for one entry of the log.
+   * Appends to the value of an ingested key that is too large for one entry of the log.
    *
    * @param offset the size of the value before this part
    */
@@ -131,7 +128,7 @@ public sealed interface ShardCommand {
       implements ShardCommand {}
 
   /**
-   * Deletes keys that the group does not serve, without telling anybody.
+   * Deletes keys that the group does not serve, without emitting events.
    *
    * @param keysAtMost the greatest number of keys to delete at once, at least 1
    */
@@ -145,7 +142,6 @@ public sealed interface ShardCommand {
 
   /** Notes in the first group that a shard gets copies of these leases. */
   record RegisterLeases(long shard, List<Long> leases) implements ShardCommand {
-    /** Copies the list. */
     public RegisterLeases {
       leases = List.copyOf(leases);
     }
@@ -153,7 +149,6 @@ public sealed interface ShardCommand {
 
   /** Ends copies of leases that have ended in the first group, and removes their keys. */
   record EndCopies(List<TransferredKey.LeaseCopy> leases) implements ShardCommand {
-    /** Copies the list. */
     public EndCopies {
       leases = List.copyOf(leases);
     }
@@ -168,35 +163,33 @@ public sealed interface ShardCommand {
 
   /**
    * Makes the group refuse every write that has an id and no fence. Such a write may have been held
-   * up since before the move that follows.
+   * up since before the transfer that follows.
    */
   record RequireFences() implements ShardCommand {}
 
   /** Replaces the users, API keys and roles by those of the first group. */
   record InstallAuthState(List<AuthEntry> entries) implements ShardCommand {
-    /** Copies the list. */
     public InstallAuthState {
       entries = List.copyOf(entries);
     }
   }
 
   /**
-   * Changes some entries of a directory that is too large for {@link InstallAuthState}.
+   * Changes some entries of an auth state that is too large for {@link InstallAuthState}.
    *
-   * @param base the hash of the directory from which the step was computed. Any other directory
+   * @param base the hash of the auth state from which the step was computed. Any other auth state
    *     refuses the step
    * @param removed the entries that go, and those that an added one replaces
    */
   record AmendAuthState(long base, List<AuthEntry> removed, List<AuthEntry> added)
       implements ShardCommand {
-    /** Copies the lists. */
     public AmendAuthState {
       removed = List.copyOf(removed);
       added = List.copyOf(added);
     }
   }
 
-  /** Returns whether the step does harm if it arrives after later steps of its attempt. */
+  /** Returns whether the step does harm if it arrives after later steps of its epoch. */
   default boolean canUndoLaterSteps() {
     return this instanceof Ingest || this instanceof Append || this instanceof Discard;
   }

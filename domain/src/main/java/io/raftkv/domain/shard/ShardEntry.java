@@ -4,7 +4,9 @@ import io.raftkv.domain.key.KeyRange;
 import io.raftkv.domain.key.KeyRanges;
 import java.util.List;
 
-/** An entry of a group's state that says which keys are whose. */
+/**
+ * An entry of a group's state that records the ownership of ranges, the shard map, or an intent.
+ */
 public sealed interface ShardEntry
     permits ShardEntry.OwnedRanges,
         ShardEntry.LastId,
@@ -19,10 +21,10 @@ public sealed interface ShardEntry
   /**
    * The keys that the group serves. A group without this entry serves all keys.
    *
-   * @param attempt the latest attempt to move keys here; 0 if there was none
+   * @param attempt the latest epoch of a transfer to this group; 0 if there was none
    */
   record OwnedRanges(KeyRanges held, long attempt) implements ShardEntry {
-    /** Rejects a negative attempt. */
+    /** Rejects a negative epoch. */
     public OwnedRanges {
       if (attempt < 0) {
         throw new IllegalArgumentException("a negative attempt");
@@ -58,19 +60,19 @@ public sealed interface ShardEntry
   }
 
   /**
-   * A move that has ended lately. Clients may still repeat writes that only its source remembers. A
-   * cancelled merge counts as a move from the shard to itself.
+   * A transfer that has ended lately. Clients may still repeat writes that only its source
+   * remembers. A cancelled merge counts as a transfer from the shard to itself.
    *
    * @param source the group that had the keys before
-   * @param attempt the attempt in which the source gave the keys away
+   * @param attempt the epoch in which the source gave the keys away
    */
   record CompletedTransfer(KeyRange range, long source, long attempt, long atMillis)
       implements ShardEntry {}
 
   /**
-   * The terms on which a group takes claims.
+   * The gate that counts a group's prepares, and can pause them.
    *
-   * @param granted the number of claims that the group has ever granted
+   * @param granted the number of intents that the group has ever granted
    * @param pausedUntilMillis the replicated time before which the group grants no more
    */
   record PrepareGate(long granted, long pausedUntilMillis) implements ShardEntry {}

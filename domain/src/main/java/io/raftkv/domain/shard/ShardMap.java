@@ -10,9 +10,11 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** The table of shards at one moment, with the rules for its changes. Immutable. */
+/**
+ * The assignment of key ranges to shards at one moment, with the rules for its changes. Immutable.
+ */
 public final class ShardMap {
-  /** The table of a store that has no shards. */
+  /** The map of a store that has no shards. */
   public static final ShardMap EMPTY = new ShardMap(List.of(), List.of(), List.of());
 
   private static final Comparator<@Nullable Key> FIRST_TO_LAST =
@@ -26,7 +28,6 @@ public final class ShardMap {
   private final List<ShardEntry.NoSplitRange> together;
   private final List<ShardEntry.CompletedTransfer> handovers;
 
-  /** Creates a table of these entries. */
   public ShardMap(
       List<Shard> shards,
       List<ShardEntry.NoSplitRange> together,
@@ -52,12 +53,12 @@ public final class ShardMap {
     return live;
   }
 
-  /** Returns the ranges that no border between shards may cut. */
+  /** Returns the ranges that no split may cut. */
   public List<ShardEntry.NoSplitRange> together() {
     return together;
   }
 
-  /** Returns the moves that ended lately, the oldest first. */
+  /** Returns the transfers that ended lately, the oldest first. */
   public List<ShardEntry.CompletedTransfer> handovers() {
     return handovers;
   }
@@ -87,7 +88,7 @@ public final class ShardMap {
     return live.stream().filter(shard -> !shard.range().and(range).isEmpty()).toList();
   }
 
-  /** Returns keys that are kept together, and lie partly in the range; null if there are none. */
+  /** Returns a no-split range that lies partly in the range; null if there is none. */
   public ShardEntry.@Nullable NoSplitRange cutBy(KeyRange range) {
     return together.stream().filter(kept -> cuts(range, kept.range())).findFirst().orElse(null);
   }
@@ -104,7 +105,7 @@ public final class ShardMap {
   /**
    * Returns the group from which a new shard would take the range; empty if it cannot. The range
    * must lie between the shards, or at one end of a shard that serves and takes no keys itself. It
-   * must not cut keys that are kept together.
+   * must not cut a no-split range.
    */
   public OptionalLong sourceOf(KeyRange range) {
     if (KeyRanges.of(List.of(range)).isEmpty() || cutBy(range) != null || !isInOneGroup(range)) {
@@ -154,7 +155,7 @@ public final class ShardMap {
     return shard.isMoving() && live.stream().noneMatch(other -> dependsOn(shard, other));
   }
 
-  /** Returns whether an earlier move to or from the shard's partner is under way. */
+  /** Returns whether an earlier transfer to or from the shard's partner is under way. */
   public boolean followsAnother(Shard shard) {
     return live.stream()
         .anyMatch(

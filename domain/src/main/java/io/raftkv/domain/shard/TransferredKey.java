@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A key that moves to another group, with everything that clients know of it.
  *
- * @param content null if the key was deleted since an earlier arrival
+ * @param content null if the key was deleted since an earlier part of the transfer
  */
 public record TransferredKey(Key key, @Nullable Content content) {
   /**

@@ -7,24 +7,22 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The hold of a transaction over several shards on its keys in one group. Nothing else changes
- * these keys until the claim is settled.
+ * The lock that a transaction over several shards has on its keys in one group, during two-phase
+ * commit. Nothing else changes these keys until the intent is resolved.
  *
  * @param id the attempt of the transaction; the same in all groups
- * @param home the group whose log decides whether the transaction is committed
- * @param owed empty at first. At home, after the commit, what the other groups still have to write;
- *     the keys of the home are free again by then
+ * @param home the primary group, whose log decides whether the transaction is committed
+ * @param owed empty at first. In the primary, after the commit, what the other groups still have to
+ *     write; the keys of the primary are free again by then
  */
 public record TxnIntent(UUID id, long home, KeyRanges keys, List<ShardWrites> owed)
     implements ShardEntry {
-  /** Copies the list. */
   public TxnIntent {
     owed = List.copyOf(owed);
   }
 
   /** The writes of a transaction in one group, in their order. There may be none. */
   public record ShardWrites(long group, List<Mutation> edits) {
-    /** Copies the list. */
     public ShardWrites {
       edits = List.copyOf(edits);
     }
@@ -35,7 +33,7 @@ public record TxnIntent(UUID id, long home, KeyRanges keys, List<ShardWrites> ow
     return !owed.isEmpty();
   }
 
-  /** Returns whether the claim keeps others from some key of the range. */
+  /** Returns whether the intent keeps others from some key of the range. */
   public boolean blocks(KeyRange range) {
     Key sole = range.soleKey();
     return !isCommitted()

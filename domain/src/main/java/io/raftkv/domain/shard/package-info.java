@@ -1,4 +1,5 @@
 /**
- * Ranges of keys that have a group of their own, and the steps by which keys move between groups.
+ * Ranges of keys that have a group of their own, and the steps by which keys are transferred
+ * between groups.
  */
 package io.raftkv.domain.shard;

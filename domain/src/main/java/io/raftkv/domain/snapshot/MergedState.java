@@ -19,10 +19,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * The keys of several groups as one state. Each group is read at a revision of its own.
+ * The keys of several groups as one state, for a backup or a restore. Each group is read at a
+ * revision of its own.
  *
- * <p>The state has every key of every image, even if the frame lacks the key's lease. The frame is
- * from another moment, and the key may have changed to another lease before its old one ended.
+ * <p>The state has every key of every image, even if the metadata lacks the key's lease. The
+ * metadata is from another moment, and the key may have changed to another lease before its old one
+ * ended.
  */
 public final class MergedState implements StateSource {
   /** The time to live of a key's lease if nobody knows the true one any more. */
@@ -47,7 +49,8 @@ public final class MergedState implements StateSource {
   /**
    * Works as the other constructor.
    *
-   * @param ended leases that ended before the frame was taken, by id; those that keys name are kept
+   * @param ended leases that ended before the metadata was taken, by id; those that keys name are
+   *     kept
    */
   public MergedState(
       StateMetadata frame, List<? extends OwnedKeys> images, Map<Long, Lease> ended) {

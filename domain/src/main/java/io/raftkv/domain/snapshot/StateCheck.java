@@ -18,8 +18,8 @@ import io.raftkv.domain.shard.ShardEntry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the same checks as a {@link StateLoader}, but keeps no keys. So a state of any size can be
- * checked in little memory. Not thread-safe.
+ * Checks the state in a snapshot as a {@link StateLoader} does, but keeps no keys. So a state of
+ * any size can be checked in little memory. Not thread-safe.
  */
 public final class StateCheck implements StateSink {
   final StateHash hash = new StateHash();
@@ -31,7 +31,6 @@ public final class StateCheck implements StateSink {
   private long compacted = Command.Compact.NEVER;
   private @Nullable Key last;
 
-  /** Creates a check to which nothing has been added. */
   public StateCheck() {
     this(RequestLimits.STANDARD);
   }

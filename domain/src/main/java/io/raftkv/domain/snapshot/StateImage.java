@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * The whole state at one view, which stays readable while writes continue.
+ * An in-memory snapshot of the whole state at one log index, which stays readable while writes
+ * continue.
  *
  * <p>The history since that view is kept until the image is closed, so close it soon. If this takes
  * more memory than {@link Retention#imageBytes}, the image {@linkplain #isVoid becomes void}. An
@@ -77,7 +78,7 @@ public final class StateImage implements StateSource, OwnedKeys, KeySpace.Image 
   }
 
   /**
-   * Says that only the {@linkplain #held held} keys will be read. The image then stays good while
+   * Says that only the {@linkplain #held owned} keys will be read. The image then stays good while
    * other keys arrive, and while the group gives keys away.
    */
   public StateImage forHeldKeys() {

@@ -47,7 +47,7 @@ public final class StateLoader implements StateSink {
     territory = check.territory;
   }
 
-  /** Sets who learns the bytes of each key with its value, before the key is added. */
+  /** Sets the listener that gets the size of each key with its value, before the key is added. */
   public void onKey(IntConsumer listener) {
     onKey = listener;
   }

@@ -9,7 +9,7 @@ import io.raftkv.domain.shard.Shard;
 import io.raftkv.domain.shard.ShardEntry;
 import java.util.List;
 
-/** Everything of a state but its keys. {@link StateSource} describes the parts. */
+/** All parts of a snapshot's state except its keys. {@link StateSource} describes the parts. */
 public record StateMetadata(
     AppliedState view,
     long compacted,
@@ -17,7 +17,6 @@ public record StateMetadata(
     List<Lease> leases,
     List<AuthEntry> directory,
     List<ClientSession> clients) {
-  /** Copies the lists. */
   public StateMetadata {
     shards = List.copyOf(shards);
     leases = List.copyOf(leases);
@@ -25,7 +24,7 @@ public record StateMetadata(
     clients = List.copyOf(clients);
   }
 
-  /** Returns the frame for a backup of all groups, given the state of the first one. */
+  /** Returns the metadata for a backup of all groups, given the state of the first one. */
   public static StateMetadata forBackup(StateSource first) {
     return new StateMetadata(
         first.view(),
@@ -36,7 +35,7 @@ public record StateMetadata(
         first.clients());
   }
 
-  /** Returns the same frame with other entries about shards. */
+  /** Returns the same metadata with other entries about shards. */
   public StateMetadata with(List<? extends ShardEntry> entries) {
     return new StateMetadata(view, compacted, List.copyOf(entries), leases, directory, clients);
   }

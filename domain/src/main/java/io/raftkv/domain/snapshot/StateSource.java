@@ -12,9 +12,8 @@ import io.raftkv.domain.shard.ShardEntry;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The whole state at one view, as a snapshot stores it. For one thread. */
+/** The whole state at one log index, as a snapshot stores it. For one thread. */
 public interface StateSource {
-  /** Returns the view of the state. */
   AppliedState view();
 
   /**

@@ -19,10 +19,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a shard's copy of the directory up to that of the first group.
+ * Updates a shard's copy of the auth state to match that of the first group.
  *
- * <p>A large directory is amended in steps of limited size. Each step leaves a valid directory, and
- * only the last one raises its revision. So any node can go on from the steps of another one.
+ * <p>A large auth state is amended in steps of limited size. Each step leaves a valid auth state,
+ * and only the last one raises its revision. So any node can go on from the steps of another one.
  */
 public final class AuthStateCopy {
   /** The kinds of entries, in an order in which each entry refers only to earlier ones. */
@@ -55,7 +55,7 @@ public final class AuthStateCopy {
   }
 
   /**
-   * Returns the next step from one directory to another. Both are given as {@link
+   * Returns the next step from one auth state to another. Both are given as {@link
    * AuthState#entries}.
    *
    * @param bytesMax the size after which the step is full; the last entry may make it larger
@@ -74,7 +74,7 @@ public final class AuthStateCopy {
     return new ShardCommand.AmendAuthState(hashOf(known), removed, added);
   }
 
-  /** Returns the changes in an order in which each one leaves a valid directory. */
+  /** Returns the changes in an order in which each one leaves a valid auth state. */
   private static List<Change> changes(List<AuthEntry> known, List<AuthEntry> wanted) {
     Map<Id, AuthEntry> before = byId(known);
     Map<Id, AuthEntry> after = byId(wanted);
@@ -142,7 +142,7 @@ public final class AuthStateCopy {
     return hash.current().low();
   }
 
-  /** Returns the first group's directory, unless this group knows a later state of it. */
+  /** Returns the first group's auth state, unless this group knows a later state of it. */
   static AuthState newer(AuthState known, ShardCommand.InstallAuthState step, StateHash hash) {
     boolean isNewer =
         step.entries().stream()
@@ -152,7 +152,9 @@ public final class AuthStateCopy {
     return isNewer ? replaced(known.entries(), step.entries(), hash) : known;
   }
 
-  /** Returns the directory after the step; the same one if the step is about another directory. */
+  /**
+   * Returns the auth state after the step; the same one if the step is about another auth state.
+   */
   static AuthState amended(AuthState known, ShardCommand.AmendAuthState step, StateHash hash) {
     List<AuthEntry> before = known.entries();
     if (hashOf(before) != step.base()) {

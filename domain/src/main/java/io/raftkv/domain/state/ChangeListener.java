@@ -8,7 +8,6 @@ import io.raftkv.domain.mvcc.VersionedValue;
 /** A listener for the changes that the state machine applies. */
 @FunctionalInterface
 public interface ChangeListener {
-  /** A listener that does nothing. */
   ChangeListener NONE = (key, newest) -> {};
 
   /**

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The deletion of keys in ranges, which are found when the command is applied. */
+/** Applies one {@link Command.DeleteRange}: finds the keys of its ranges, and deletes them. */
 final class DeleteRangeApplier {
   private final Command.DeleteRange command;
   private final List<KeyEntry> found = new ArrayList<>();

@@ -102,7 +102,7 @@ public final class DryRun {
     return versioned == null || versioned.isTombstone() ? 0 : MemoryEstimate.of(key, versioned);
   }
 
-  /** Returns the edits that have the command's effect on these keys. */
+  /** Returns the mutations that have the command's effect on these keys. */
   public List<Mutation> edits(KeyRanges keys) {
     return edits()
         .<Mutation>mapMulti(

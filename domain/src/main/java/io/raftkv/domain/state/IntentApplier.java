@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Applies one step of a transaction over several shards. Apply thread only. */
+/**
+ * Applies one step of two-phase commit for a transaction over several shards. Apply thread only.
+ */
 final class IntentApplier {
-  /** The greatest number of open claims. Every write of the group is compared with them. */
+  /** The greatest number of open intents. Every write of the group is compared with them. */
   private static final int CLAIMS_MAX = 1_000;
 
   /** The longest pause. One that seems longer began by a wrong clock, and does not count. */
@@ -129,7 +131,7 @@ final class IntentApplier {
     return done();
   }
 
-  /** Makes an edit. A key whose lease has ended since the decision has left with the lease. */
+  /** Applies a mutation. A key whose lease has ended since the decision has left with the lease. */
   private void make(Mutation edit) {
     List<KeyEntry> found = new ArrayList<>();
     keys.keySpace().scan(edit.range(), Long.MAX_VALUE, false, found::add);

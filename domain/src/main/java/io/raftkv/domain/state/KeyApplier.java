@@ -50,7 +50,7 @@ final class KeyApplier {
   private long revision;
   private long compacted = Command.Compact.NEVER;
 
-  /** Creates a writer for an empty key space. */
+  /** Creates an applier for an empty key space. */
   KeyApplier(
       Supplier<Retention> retention,
       StateHash hash,
@@ -66,7 +66,7 @@ final class KeyApplier {
     this.counter = new KeyCounter(keySpace, history);
   }
 
-  /** Creates a writer for a loaded state with this view. */
+  /** Creates an applier for a loaded state with this view. */
   KeyApplier(
       Supplier<Retention> retention, StateLoader loaded, ChangeListener listener, AppliedState at) {
     this.territory = loaded.territory;

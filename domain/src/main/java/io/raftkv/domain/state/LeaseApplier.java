@@ -26,7 +26,7 @@ final class LeaseApplier {
   private long term; // of the current entry
   private long index; // of the current entry
 
-  /** Creates a writer for the leases to which the keys of this writer are attached. */
+  /** Creates an applier for the leases to which the keys of the given applier are attached. */
   LeaseApplier(KeyApplier keys, StateHash hash, ChangeListener listener) {
     this.keys = keys;
     this.leases = keys.leases();

@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One application of a {@link Command.OrderedTxn}. It first chooses the path and finds all keys,
- * and changes something only if nothing can fail any more.
+ * Applies one {@link Command.OrderedTxn}. It first chooses the path and finds all keys, and changes
+ * something only if nothing can fail any more.
  */
 final class OrderedTxnApplier {
   private final KeyApplier writer;

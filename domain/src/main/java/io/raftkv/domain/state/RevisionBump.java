@@ -42,8 +42,8 @@ final class RevisionBump {
   }
 
   /**
-   * Returns whether a revision needs no leap to be far above another one. It may have come closer
-   * since the last leap.
+   * Returns whether a revision needs no bump to be far above another one. It may have come closer
+   * since the last bump.
    */
   static boolean isFarAbove(long revision, long other) {
     return revision - other >= LEAST / 2;

@@ -13,11 +13,11 @@ import io.raftkv.domain.shard.TransferredKey;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Applies the steps by which shards come, go and get their keys. Apply thread only. */
+/** Applies a {@link ShardCommand} to one group's keys, leases and ownership. Apply thread only. */
 final class ShardApplier {
   private static final Outcome REFUSED = new Outcome.ShardCommandRejected();
 
-  /** The time without new claims, in which the open ones can end before a release. */
+  /** The time without new intents, in which the open ones can end before a release. */
   private static final long PAUSE_MILLIS = 500;
 
   private final ShardOwnership territory;
@@ -32,7 +32,7 @@ final class ShardApplier {
     this.leases = leases;
   }
 
-  /** Applies a step that does not concern the directory. */
+  /** Applies a step that does not concern the auth state. */
   Outcome apply(ShardCommand step) {
     return switch (step) {
       case ShardCommand.MapCommand change -> ShardMapApplier.apply(change, territory, nowMillis);
@@ -43,7 +43,7 @@ final class ShardApplier {
       case ShardCommand.Discard discard -> discard(discard);
       case ShardCommand.CopyLease(TransferredKey.LeaseCopy lease) -> {
         if (leases.endOutdated(List.of(lease)) && keys.leases().get(lease.id()) != null) {
-          yield new Outcome.WrongShard(); // keys of the earlier lease are claimed
+          yield new Outcome.WrongShard(); // keys of the earlier lease have intents
         }
         leases.adopt(lease);
         yield done(keys.revision());

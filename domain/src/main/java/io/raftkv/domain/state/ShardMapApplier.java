@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the steps that change the table of shards. Apply thread only. */
+/** Applies the steps that change the shard map. Apply thread only. */
 final class ShardMapApplier {
   private static final Outcome REFUSED = new Outcome.ShardCommandRejected();
 
@@ -35,7 +35,7 @@ final class ShardMapApplier {
     this.handovers = new ArrayList<>(before.handovers());
   }
 
-  /** Applies a step. Readers of the table see all of it or nothing. */
+  /** Applies a step. Readers of the shard map see all of it or nothing. */
   static Outcome apply(ShardCommand.MapCommand step, ShardOwnership territory, long nowMillis) {
     ShardMapApplier writer = new ShardMapApplier(territory, nowMillis);
     Outcome outcome = writer.apply(step);
@@ -152,7 +152,7 @@ final class ShardMapApplier {
 
   /**
    * Adds the shard's range to that of its partner, and returns whether they are neighbours. The
-   * partner's row keeps the attempt, so that no later move gets the same number.
+   * partner's row keeps the epoch, so that no later transfer gets the same number.
    */
   private boolean joinPartner(Shard shard) {
     Shard partner = before.find(shard.partner());
@@ -163,7 +163,7 @@ final class ShardMapApplier {
     return partner == null || both != null;
   }
 
-  /** Returns the shard if its keys move in this attempt, and null otherwise. */
+  /** Returns the shard if its keys move in this epoch, and null otherwise. */
   private @Nullable Shard moving(long id, long attempt) {
     Shard shard = before.find(id);
     return shard != null && shard.isMoving() && shard.attempt() == attempt ? shard : null;
@@ -183,7 +183,7 @@ final class ShardMapApplier {
   }
 
   /**
-   * Returns whether the handover is that of a cancelled merge, from the shard to itself. A late
+   * Returns whether the transfer is that of a cancelled merge, from the shard to itself. A late
    * step of that merge would otherwise begin another one.
    */
   private static boolean isCancelOf(Shard shard, ShardEntry.CompletedTransfer move) {

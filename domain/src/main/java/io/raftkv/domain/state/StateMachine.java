@@ -66,7 +66,7 @@ public final class StateMachine {
   private volatile long requestBytes;
   private volatile AppliedState view = new AppliedState(0, 0, 0, 0, 0, hash.current());
 
-  /** Creates an empty state that tells the listener of each change. */
+  /** Creates an empty state that notifies the listener of each change. */
   public StateMachine(Retention retention, ChangeListener listener) {
     this(retention, RequestLimits.STANDARD, listener);
   }
@@ -109,7 +109,6 @@ public final class StateMachine {
     return keys.keySpace();
   }
 
-  /** Returns a counter of the keys. */
   public KeyCounter counter() {
     return keys.counter();
   }
@@ -131,7 +130,7 @@ public final class StateMachine {
     return keys.deadlines();
   }
 
-  /** Returns which keys the group serves, and the table of shards. */
+  /** Returns which keys the group serves, and the shard map. */
   public ShardOwnership territory() {
     return territory;
   }
@@ -263,7 +262,7 @@ public final class StateMachine {
     keys = new KeyApplier(() -> retention, loaded, listener, at);
     leases = new LeaseApplier(keys, hash, listener);
     directory = loaded.directory;
-    requests = loaded.requests; // before the territory, whose attempt vouches for them
+    requests = loaded.requests; // first, since a reader of the new epoch relies on them
     territory = loaded.territory;
     storeId = at.storeId();
     bytes = keys.bytes() + leases.bytes();
@@ -348,8 +347,8 @@ public final class StateMachine {
   }
 
   /**
-   * Returns whether the command comes from a client without a credential, although the directory
-   * demands one. The command was then proposed before its node knew of the demand.
+   * Returns whether the command comes from a client without a credential, although authentication
+   * is enabled. The command was then proposed before its node knew of that.
    */
   private boolean isAnonymous(Command command) {
     return directory.demandsCredentials() && CommandPolicy.needsSender(command);
@@ -357,9 +356,9 @@ public final class StateMachine {
 
   /**
    * Returns why the sender may not have the command applied, or null if it may. The decision from
-   * when the command was accepted stands while the directory is unchanged. A change of the
-   * directory itself is always checked again, and so is a revocation, since the keys of the lease
-   * may have changed.
+   * when the command was accepted stands while the auth state is unchanged. A change of the auth
+   * state itself is always checked again, and so is a revocation, since the keys of the lease may
+   * have changed.
    */
   private @Nullable Denial denial(Command.Authenticated sent, long nowMillis) {
     if (sent.authority().directoryRevision() == directory.revision()
@@ -388,7 +387,7 @@ public final class StateMachine {
   }
 
   /**
-   * Changes the directory.
+   * Changes the auth state.
    *
    * @param keepsAdmin whether an admin must remain, because callers need credentials
    */

@@ -13,8 +13,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes and drops keys that another group serves. Nobody reads or watches them here, so this makes
- * no revision. Apply thread only.
+ * Ingests and discards keys during a transfer, while another group serves them. Nobody reads or
+ * watches them here, so this makes no revision. Apply thread only.
  */
 final class TransferApplier {
 

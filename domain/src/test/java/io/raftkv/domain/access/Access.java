@@ -5,16 +5,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 
-/** Users, API keys and directories for tests. */
+/** Users, API keys and auth states for tests. */
 public final class Access {
-  /** An admin. */
   public static final User ADMIN = user(1, "admin", Role.ADMIN);
 
-  /** The switch that demands credentials. */
+  /** The switch that enables authentication. */
   public static final AuthEnabled DEMAND =
       new AuthEnabled("x".repeat(AuthEnabled.SECRET_CHARS_MIN));
 
-  /** A watcher that does nothing. */
+  /** A listener that does nothing. */
   public static final AuthStateListener IGNORING =
       new AuthStateListener() {
         @Override
@@ -68,7 +67,7 @@ public final class Access {
     return new Actor(key.userId(), new Credential.Key(key.id()));
   }
 
-  /** Returns the principal to which the directory resolves the actor. */
+  /** Returns the principal to which the auth state resolves the actor. */
   public static Principal principal(AuthState directory, Actor actor) {
     if (directory.resolve(actor, 2_000) instanceof Resolution.Known(Principal principal)) {
       return principal;
@@ -76,7 +75,7 @@ public final class Access {
     throw new AssertionError("not known: " + directory.resolve(actor, 2_000));
   }
 
-  /** Returns a directory with these users. The first one must be an admin. */
+  /** Returns an auth state with these users. The first one must be an admin. */
   public static AuthState directory(User... users) {
     AuthState directory = new AuthState(IGNORING);
     List<User> all = List.of(users);

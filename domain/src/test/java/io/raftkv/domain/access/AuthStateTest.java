@@ -214,11 +214,11 @@ final class AuthStateTest {
   }
 
   /**
-   * Checks that the watcher's events add up to the directory's entries, and that these entries can
-   * be loaded into an equal directory.
+   * Checks that the listener's events add up to the auth state's entries, and that these entries
+   * can be loaded into an equal auth state.
    */
   @Test
-  void tellsTheWatcherOfEachAddedAndRemovedEntry() {
+  void notifiesTheListenerOfEachAddedAndRemovedEntry() {
     SplittableRandom random = new SplittableRandom(7);
     Set<AuthEntry> seen = new HashSet<>();
     AuthState watched =

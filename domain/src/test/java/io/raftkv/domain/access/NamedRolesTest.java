@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Named roles of an {@link AuthState}, and the switch that demands credentials. */
+/** Named roles of an {@link AuthState}, and the switch that enables authentication. */
 final class NamedRolesTest {
   private static final KeyRange APP = KeyRange.prefix(new byte[] {'a', '/'});
   private static final Permission WRITE_APP = new Permission(Permission.Type.WRITE, APP);
@@ -128,7 +128,7 @@ final class NamedRolesTest {
   }
 
   @Test
-  void onlyADirectoryWithRootCanDemandCredentials() {
+  void authCanBeEnabledOnlyWithRoot() {
     AccessChange demand = new AccessChange.EnableAuth(DEMAND);
     refuse(AccessRefusal.ROOT_IS_NO_ADMIN, demand);
     apply(new AccessChange.SetDisabled(root.id(), true, 1));

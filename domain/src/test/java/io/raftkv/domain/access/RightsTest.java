@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares the rights that a directory computes for its users and API keys with a model that asks
- * each role and permission about each key.
+ * Compares the rights that an auth state computes for its users and API keys with a model that
+ * checks each role and permission for each key.
  */
 final class RightsTest {
   private final SplittableRandom random = new SplittableRandom(20_267);

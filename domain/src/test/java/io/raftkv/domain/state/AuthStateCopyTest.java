@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** A copy of the directory follows in steps, whichever nodes take them. */
+/** A copy of the auth state follows in steps, whichever nodes take them. */
 final class AuthStateCopyTest {
   private final Random random = new Random(1);
   private final AuthState first = new AuthState(new StateHash());
@@ -39,7 +39,7 @@ final class AuthStateCopyTest {
   }
 
   @Test
-  void stepsOfSeveralNodesLeadToTheNewestDirectory() {
+  void stepsOfSeveralNodesLeadToTheNewestAuthState() {
     StateHash hash = new StateHash();
     AuthState copy = new AuthState(hash);
     List<ShardCommand.AmendAuthState> sent = new ArrayList<>();

@@ -71,7 +71,7 @@ final class AuthorityTest {
   }
 
   @Test
-  void appliesAnAcceptedCommandWhileTheDirectoryIsUnchanged() {
+  void appliesAnAcceptedCommandWhileTheAuthStateIsUnchanged() {
     assertInstanceOf(Outcome.Written.class, apply(now(BY_WRITER, put("app/a"))));
   }
 
@@ -111,9 +111,9 @@ final class AuthorityTest {
     assertNull(machine.keySpace().newest(Key.of("app/x/1")));
   }
 
-  /** Checks a change of the directory even though the sender names the current revision. */
+  /** Checks a change of the auth state even though the sender names the current revision. */
   @Test
-  void alwaysChecksChangesOfTheDirectory() {
+  void alwaysChecksChangesOfTheAuthState() {
     Command makeAdmin =
         new Command.ChangeAccess(new AccessChange.SetRole(WRITER.id(), Role.ADMIN, 9));
     assertEquals(new Outcome.Denied(Denial.ROLE), apply(now(BY_WRITER, makeAdmin)));
@@ -148,7 +148,7 @@ final class AuthorityTest {
   }
 
   @Test
-  void theHashAndImagesIncludeTheDirectory() {
+  void theHashAndImagesIncludeTheAuthState() {
     StateDigest before = machine.view().hash();
     apply(new Command.ChangeAccess(new AccessChange.SetRole(WRITER.id(), Role.READ, 9)));
     assertNotEquals(before, machine.view().hash());
@@ -164,7 +164,7 @@ final class AuthorityTest {
   }
 
   @Test
-  void deniesClientsWithoutASenderOnceTheDirectoryDemandsCredentials() {
+  void deniesClientsWithoutASenderOnceAuthIsEnabled() {
     assertInstanceOf(Outcome.Written.class, apply(put("a")));
     User root = Access.user(4, "root", Role.ADMIN);
     apply(new Command.ChangeAccess(new AccessChange.AddUser(root)));
@@ -218,7 +218,7 @@ final class AuthorityTest {
     apply(new Command.ChangeAccess(new AccessChange.GrantRole(WRITER.id(), "secret", 9)));
     assertInstanceOf(Outcome.Written.class, apply(by(BY_WRITER, before, put("secret"))));
     Command conditional =
-        new Command.Delete(Key.of("secret"), new Precondition.VersionIs(1)); // tells the version
+        new Command.Delete(Key.of("secret"), new Precondition.VersionIs(1)); // reveals the version
     assertEquals(new Outcome.Denied(Denial.SCOPE), apply(by(BY_WRITER, before, conditional)));
   }
 }

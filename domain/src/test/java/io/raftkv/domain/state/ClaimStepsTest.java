@@ -25,7 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The part of one group in a transaction over several shards. */
+/** Tests one group's part in two-phase commit. */
 final class ClaimStepsTest {
   private static final UUID ID = new UUID(1, 2);
   private static final Key KEY = Key.of("k");
@@ -51,7 +51,7 @@ final class ClaimStepsTest {
   }
 
   @AfterEach
-  void claimsSurviveASnapshot() {
+  void intentsSurviveASnapshot() {
     group.checkImage();
   }
 
@@ -64,7 +64,7 @@ final class ClaimStepsTest {
   }
 
   @Test
-  void nothingElseChangesAClaimedKey() {
+  void nothingElseChangesAKeyWithAnIntent() {
     assertEquals(WAITS, group.apply(new Command.Delete(KEY, Precondition.NONE)));
     assertEquals(
         WAITS, group.apply(new Command.DeleteRange(List.of(KeyRange.ALL), 9, 99, false, 0)));
@@ -95,11 +95,11 @@ final class ClaimStepsTest {
     done(group.apply(COMMIT));
     assertEquals(REFUSED, group.apply(ABORT));
     assertEquals(Value.of("new"), now().value());
-    done(group.apply(OTHER)); // the keys of the home are free
+    done(group.apply(OTHER)); // the keys of the primary are free
   }
 
   @Test
-  void editsThatArriveTwiceAreMadeOnce() {
+  void mutationsThatArriveTwiceAreAppliedOnce() {
     done(group.apply(new TwoPhaseCommand.Resolve(ID, EDITS)));
     done(group.apply(new TwoPhaseCommand.Resolve(ID, EDITS)));
     assertEquals(2, now().version());

@@ -68,7 +68,7 @@ final class CompactTest {
   }
 
   @Test
-  void revisionsLeapAboveThoseOfAnotherStoreOnce() {
+  void revisionsAreBumpedAboveThoseOfAnotherStoreOnce() {
     write(2);
     long other = 1L << 40;
     long revision = RevisionBump.after(other, index);

@@ -26,7 +26,7 @@ final class LeaseEndDuringMoveTest {
   private static final TransferredKey.LeaseCopy LEASE = new TransferredKey.LeaseCopy(7, 60_000);
   private static final int STEPS = 6;
 
-  /** The two groups of one move, whose first attempt fails after the release. */
+  /** The two groups of one transfer, whose first epoch fails after the release. */
   private static final class Groups {
     final LoggedState from = new LoggedState();
     final LoggedState to = new LoggedState();

@@ -155,7 +155,7 @@ final class ShardStepsTest {
   }
 
   @Test
-  void stepsOfAnEarlierAttemptDoNothing() {
+  void stepsOfAnEarlierEpochDoNothing() {
     to.apply(new ShardCommand.Discard(2, MOVED, 10));
     List<TransferredKey> late =
         List.of(
@@ -213,7 +213,9 @@ final class ShardStepsTest {
     from.checkImage();
   }
 
-  /** The first group measures the time of all leases, and tells the others when one has ended. */
+  /**
+   * The first group measures the time of all leases, and notifies the others when one has ended.
+   */
   @Test
   void aShardHasCopiesOfLeases() {
     from.apply(new Command.GrantLease(7, 60_000));
@@ -238,7 +240,7 @@ final class ShardStepsTest {
   }
 
   @Test
-  void theTableKeepsShardsApart() {
+  void theShardMapKeepsShardsApart() {
     assertEquals(
         new Outcome.ShardCommandApplied(1, false),
         from.apply(new ShardCommand.Add(MOVED, Map.of("n1", "h:1"))));
@@ -266,7 +268,7 @@ final class ShardStepsTest {
   }
 
   @Test
-  void aShardFollowsTheDirectory() {
+  void aShardFollowsTheAuthState() {
     User ann = new User(new UUID(1, 1), "ann", "h", Role.WRITE, Scope.ALL, false, false, 0, 1, 1);
     from.apply(new Command.ChangeAccess(new AccessChange.AddUser(ann)));
     List<AuthEntry> first = from.machine.directory().entries();

@@ -26,7 +26,7 @@ final class ShardTableTest {
   private final LoggedState first = new LoggedState();
 
   @AfterEach
-  void theTableSurvivesASnapshot() {
+  void theShardMapSurvivesASnapshot() {
     first.checkImage();
   }
 
@@ -50,7 +50,7 @@ final class ShardTableTest {
     return Objects.requireNonNull(map().find(id));
   }
 
-  /** Ends the move of the shard, and returns its attempt. */
+  /** Ends the transfer of the shard, and returns its epoch. */
   private long move(long id) {
     long attempt = done(new ShardCommand.SetStage(id, shard(id).stage(), true));
     done(
@@ -107,7 +107,7 @@ final class ShardTableTest {
   }
 
   @Test
-  void noBorderCutsKeysThatAreKeptTogether() {
+  void noSplitKeyCutsANoSplitRange() {
     done(new ShardCommand.KeepTogether(new ShardEntry.NoSplitRange(range("m", "n"), 0)));
     assertEquals(REFUSED, first.apply(add("a", "mm")));
     assertEquals(REFUSED, first.apply(add("ma", "mb")));

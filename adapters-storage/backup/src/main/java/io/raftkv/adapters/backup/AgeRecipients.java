@@ -20,7 +20,6 @@ import java.util.stream.Stream;
  * @param keys the public keys, as text
  */
 public record AgeRecipients(List<String> keys) {
-  /** Copies the list. */
   public AgeRecipients {
     keys = List.copyOf(keys);
   }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The address of a place for backups: a folder, or {@code s3://bucket/prefix}. */
+/** The address of a backup store: a folder, or {@code s3://bucket/prefix}. */
 public sealed interface BackupLocation {
   /** The prefix of all bucket addresses. */
   String S3 = "s3://";
@@ -56,7 +56,7 @@ public sealed interface BackupLocation {
   }
 
   /**
-   * Returns the place with this address. The place connects to nothing before its first use.
+   * Returns the backup store at this location. The store connects to nothing before its first use.
    *
    * @param access the settings for S3, which a folder ignores
    */

@@ -36,7 +36,7 @@ public record S3Access(Optional<URI> endpoint, Optional<String> region, Optional
         S3Client.builder()
             .httpClientBuilder(UrlConnectionHttpClient.builder())
             // Many other servers store the frames of the newer checksums as part of the data.
-            // Upload sends an older checksum, which all servers know.
+            // MultipartUpload sends an older checksum, which all servers know.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
     key.map(S3Key::provider).ifPresent(builder::credentialsProvider);
@@ -53,7 +53,7 @@ public record S3Access(Optional<URI> endpoint, Optional<String> region, Optional
 
   /**
    * Returns the region that the environment or {@code ~/.aws} names, or else the one that most
-   * other servers accept. The SDK's own search would also ask the metadata service of Amazon's
+   * other servers accept. The SDK's own search would also query the metadata service of Amazon's
    * machines, which knows nothing about other storage.
    */
   private static Region regionOfEnvironment() {

@@ -6,7 +6,7 @@ import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
-/** An access key that only S3 gets. Its text shows no secret. Immutable. */
+/** An access key that is used only for S3. Its text shows no secret. Immutable. */
 public final class S3Key {
   private final String id;
   private final String secret;

@@ -49,7 +49,7 @@ final class RoleTest {
     settings.keySet().forEach(System::clearProperty);
   }
 
-  /** Answers as two services: a POST asks for the role's credentials, a GET lists the bucket. */
+  /** Responds as two services: a POST asks for the role's credentials, a GET lists the bucket. */
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
       boolean role = exchange.getRequestMethod().equals("POST");

@@ -11,7 +11,7 @@ import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.profiles.ProfileProperty;
 
 /**
- * The check of the endpoints that the SDK finds by itself: in system properties, the environment, a
+ * Checks the endpoints that the AWS SDK finds by itself: in system properties, the environment, a
  * profile, or its section of services.
  */
 final class AwsEndpoints {

@@ -3,7 +3,10 @@ package io.raftkv.adapters.keys;
 import java.util.Map;
 import java.util.Optional;
 
-/** The environment variables. This class is no record, so that its text shows no secret. */
+/**
+ * The environment variables that configure the sources of master keys. This class is no record, so
+ * that its text shows no secret.
+ */
 final class KeyEnvironment {
   private final Map<String, String> values;
 

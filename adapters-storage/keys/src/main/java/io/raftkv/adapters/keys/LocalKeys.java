@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /** The master keys of a file or a variable. Each call reads them again. */
 final class LocalKeys implements MasterKeys {
-  /** A reader of the keys in one place. */
+  /** A reader of the keys in one file or variable. */
   interface KeyReader {
     /** Returns at least one key. The first key is the current one. */
     List<LocalKey> read() throws IOException;

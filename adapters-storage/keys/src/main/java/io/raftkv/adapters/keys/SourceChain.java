@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Several sources as one. The first source wraps, and each is tried in turn to unwrap. */
+/**
+ * Several sources of master keys as one. The first source wraps, and each is tried in turn to
+ * unwrap.
+ */
 final class SourceChain implements MasterKeys {
   private final List<MasterKeys> sources;
 

@@ -9,7 +9,7 @@ import java.io.StringWriter;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The JSON of Vault's requests and answers. */
+/** The JSON of Vault's requests and responses. */
 final class VaultJson {
   private static final JsonFactory JSON = new JsonFactory();
 

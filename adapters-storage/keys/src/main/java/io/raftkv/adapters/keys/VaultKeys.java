@@ -71,7 +71,7 @@ final class VaultKeys implements MasterKeys {
     return new IOException("the answer is not from Vault's Transit engine");
   }
 
-  /** Returns the strings of a successful answer by their JSON pointers. */
+  /** Returns the strings of a successful response by their JSON pointers. */
   private Map<String, String> post(String operation, String body)
       throws IOException, InterruptedException {
     String token = access.token();
@@ -89,7 +89,7 @@ final class VaultKeys implements MasterKeys {
           client.send(
               request.build(), BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
     } catch (IOException e) {
-      // The exception is no cause, because it may quote an answer that repeats the token.
+      // The exception is no cause, because it may quote a response that repeats the token.
       throw TransientException.of(
           ServiceCall.isTransient(e), withoutToken(failure(e), token), null);
     }
@@ -99,7 +99,7 @@ final class VaultKeys implements MasterKeys {
       return answer;
     }
     String error = withoutToken(answer.getOrDefault("/errors/0", ""), token);
-    // A standby node answers 412 until it knows a new token.
+    // A standby node responds with 412 until it knows a new token.
     boolean isTransient = status == 412 || ServiceCall.isTransient(status);
     throw TransientException.of(isTransient, refusal(operation, status, error), null);
   }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A KMS with two keys, and with {@code alias/raftkv}, which points to one of them. */
+/** A fake AWS KMS with two keys, and with {@code alias/raftkv}, which points to one of them. */
 final class KmsStandIn extends StandIn {
   static final String ARN = "arn:aws:kms:eu-west-1:123456789012:";
   static final String FIRST = "11111111-1111-1111-1111-111111111111";

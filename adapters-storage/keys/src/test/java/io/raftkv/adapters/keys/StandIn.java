@@ -26,10 +26,10 @@ abstract class StandIn implements AutoCloseable {
   /** The headers of all requests so far. */
   final List<Headers> requests = new CopyOnWriteArrayList<>();
 
-  /** The answer to all requests, if the service is out of order. */
+  /** The response to all requests, if the service is out of order. */
   volatile Optional<Answer> fault = Optional.empty();
 
-  /** The answers to the next requests, before the service works again. */
+  /** The responses to the next requests, before the service works again. */
   final Queue<Answer> nextFaults = new ConcurrentLinkedQueue<>();
 
   private final HttpServer server;
@@ -41,7 +41,7 @@ abstract class StandIn implements AutoCloseable {
     server.start();
   }
 
-  /** Answers a request, whose body is given as strings by JSON pointers. */
+  /** Responds to a request, whose body is given as strings by JSON pointers. */
   abstract Answer answer(String path, Headers headers, Map<String, String> body);
 
   private void handle(HttpExchange exchange) throws IOException {

@@ -161,7 +161,7 @@ final class VaultKeysTest extends MasterKeysContract {
   }
 
   @Test
-  void trustsOnlyTheGivenAuthorities() throws IOException {
+  void trustsOnlyTheGivenCas() throws IOException {
     TestCa authority = TestCa.named("vault");
     HttpsServer server = HttpsServer.create();
     server.setHttpsConfigurator(

@@ -8,7 +8,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A Vault with the key {@code raftkv} at {@code team/transit}. Its errors are those of Vault 2.0.
+ * A fake Vault with the key {@code raftkv} at {@code team/transit}. Its errors are those of Vault
+ * 2.0.
  */
 final class VaultStandIn extends StandIn {
   static final String TOKEN = "hvs.0123456789abcdefghijklmn";

@@ -3,11 +3,11 @@ package io.raftkv.adapters.storage.cache;
 import io.raftkv.domain.key.Key;
 
 /**
- * A small memory of the keys that were read lately. It holds a hash of each key, and forgets one
- * when another key takes its place, so it is wrong now and then.
+ * The admission filter of the read cache, which remembers the keys that were read lately. It holds
+ * a hash of each key, and forgets one when another key takes its slot, so it is wrong now and then.
  *
- * <p>Safe for any thread. Threads may overwrite each other's entries, which only makes the memory
- * forget a key.
+ * <p>Thread-safe. Threads may overwrite each other's entries, which only makes the filter forget a
+ * key.
  */
 final class AdmissionFilter {
   /** The number of hashes for each key that the cache can hold. */
@@ -18,7 +18,7 @@ final class AdmissionFilter {
 
   private final int[] hashes;
 
-  /** Creates an empty memory for a cache with so many entries at most. */
+  /** Creates an empty filter for a cache with so many entries at most. */
   AdmissionFilter(long cacheEntries) {
     int wanted = Math.clamp(cacheEntries, 1, HASHES_MAX) * HASHES_PER_ENTRY;
     int size = Math.clamp(wanted, HASHES_MIN, HASHES_MAX);

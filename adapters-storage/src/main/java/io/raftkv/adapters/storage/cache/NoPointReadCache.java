@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A cache that keeps nothing and reads the index each time, for {@code cache.enabled=false}. */
 public final class NoPointReadCache implements PointReadCache {
-  /** Creates the cache. */
   public NoPointReadCache() {}
 
   @Override

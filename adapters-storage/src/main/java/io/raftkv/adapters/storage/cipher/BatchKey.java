@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.SecretKey;
 
-/** The key of the batches that have one data key and one salt. Safe for any thread. */
+/**
+ * The AES key that encrypts command batches, derived from one data key and one salt. Thread-safe.
+ */
 final class BatchKey {
   private static final byte FORMAT = (byte) 128;
   private static final int SALT_AT = 1 + Long.BYTES;

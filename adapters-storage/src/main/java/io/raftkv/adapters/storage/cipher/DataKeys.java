@@ -16,8 +16,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data keys of a node. They encrypt new batches and files with the current key, if there is
- * one. They read what is plain, and what any of the keys has encrypted. Safe for any thread.
+ * A node's data keys for encryption at rest. They encrypt new batches and files with the current
+ * key, if there is one. They read what is plain, and what any of the keys has encrypted.
+ * Thread-safe.
  */
 public final class DataKeys implements BatchCipher {
   private final @Nullable MasterKeys masters;

@@ -26,7 +26,7 @@ final class Gcm {
     }
   }
 
-  /** Returns bytes that nobody can guess. Safe for any thread. */
+  /** Returns bytes that nobody can guess. Thread-safe. */
   static byte[] random(int count) {
     byte[] bytes = new byte[count];
     RANDOM.nextBytes(bytes);

@@ -18,8 +18,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the authority behind a command and changes of the access directory. The
- * package description specifies the format.
+ * Encodes and decodes the auth context of a command, and changes of the auth state. The package
+ * description specifies the format.
  */
 final class AccessCodec {
   private static final byte KEY = 1;
@@ -75,7 +75,7 @@ final class AccessCodec {
     out.putLong(authority.directoryRevision());
   }
 
-  /** Reads an authority; throws as {@link AuthStateCodec#decode}. */
+  /** Reads an auth context; throws as {@link AuthStateCodec#decode}. */
   static AuthContext authority(ByteBuffer in) {
     UUID userId = AuthStateCodec.id(in);
     byte tag = in.get();
@@ -199,7 +199,7 @@ final class AccessCodec {
     }
   }
 
-  /** Reads a change of the directory; throws as {@link AuthStateCodec#decode}. */
+  /** Reads a change of the auth state; throws as {@link AuthStateCodec#decode}. */
   static AccessChange change(ByteBuffer in) {
     byte tag = in.get();
     return switch (tag) {

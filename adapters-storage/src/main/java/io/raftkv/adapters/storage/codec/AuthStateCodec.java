@@ -20,8 +20,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Encodes and decodes the entries of the access directory. The package description specifies the
- * format.
+ * Encodes and decodes the entries of the auth state. The package description specifies the format.
  */
 public final class AuthStateCodec {
   private static final byte HEAD = 1;
@@ -46,7 +45,7 @@ public final class AuthStateCodec {
 
   private AuthStateCodec() {}
 
-  /** Returns whether version 1.0.0 cannot read the entry. */
+  /** Returns whether version 0.1.0 cannot read the entry. */
   public static boolean isNewerThanFirstRelease(AuthEntry entry) {
     return switch (entry) {
       case NamedRole _, AuthEnabled _ -> true;

@@ -12,13 +12,16 @@ import java.util.Collection;
 
 /** The versions of the format of batches. Each batch has the oldest one that can express it. */
 final class BatchFormat {
-  /** The format of version 1.0.0. */
+  /** The format of version 0.1.0. */
   static final byte FIRST = 1;
 
   /** The format that has leases, long keys, commands over ranges of keys, and compaction. */
   static final byte SECOND = 2;
 
-  /** The format that also has named roles, users with a root, and the demand for credentials. */
+  /**
+   * The format that also has named roles, users with a root, and the switch that enables
+   * authentication.
+   */
   static final byte THIRD = 3;
 
   /** The format that also has shards. */

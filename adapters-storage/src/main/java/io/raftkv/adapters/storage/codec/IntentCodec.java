@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * Encodes and decodes the claims of transactions over several shards, and their steps. The package
+ * Encodes and decodes the intents of transactions over several shards, and their steps. The package
  * description specifies the format.
  */
 final class IntentCodec {
@@ -140,7 +140,7 @@ final class IntentCodec {
     }
   }
 
-  /** Works as {@link ShardEntryCodec#entry}, for a claim. */
+  /** Works as {@link ShardEntryCodec#entry}, for an intent. */
   static TxnIntent claim(ByteBuffer in) {
     return new TxnIntent(id(in), in.getLong(), new KeyRanges(RangeCodec.decodeAll(in)), shares(in));
   }

@@ -6,7 +6,7 @@ import io.raftkv.application.port.MalformedBytesException;
 public final class MalformedBatchException extends MalformedBytesException {
   private static final long serialVersionUID = 1L;
 
-  /** Creates the exception with a description of the fault and its position in the batch. */
+  /** Creates the exception with a description of the error and its position in the batch. */
   MalformedBatchException(String what, int position) {
     super(what + " at byte " + position + " of the batch");
   }

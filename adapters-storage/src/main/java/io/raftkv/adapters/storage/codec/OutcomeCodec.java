@@ -75,7 +75,7 @@ public final class OutcomeCodec {
         };
   }
 
-  /** Returns whether version 1.0.0 does not know the outcome. */
+  /** Returns whether version 0.1.0 does not know the outcome. */
   public static boolean isNewerThanFirstRelease(Outcome outcome) {
     return switch (outcome) {
       case Outcome.RangeDeleted _, Outcome.TooManyKeys _, Outcome.OrderedTxnApplied _ -> true;

@@ -11,7 +11,6 @@ import java.util.List;
 
 /** The batch format of the disk, for other logs and for messages between nodes. */
 public final class StorageBatchCodec implements BatchCodec {
-  /** Creates the codec, which has no state. */
   public StorageBatchCodec() {}
 
   @Override

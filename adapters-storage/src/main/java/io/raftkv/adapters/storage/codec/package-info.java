@@ -1,13 +1,13 @@
 /**
- * The binary formats of command batches, their outcomes and the access directory. Logs hold
- * batches; snapshots hold outcomes and the directory.
+ * The binary formats of command batches, their outcomes and the auth state. Logs hold batches;
+ * snapshots hold outcomes and the auth state.
  *
  * <pre>
  * commandBatch := format:u8 (1 to 6)  proposedAtMillis:i64  count:u32  command*
  * command  := 1 put | 2 delete | 3 batch | 4 setDeadline | 5 expire | 6 once
- *           | 7 by | 8 changeAccess | 9 txn | 10 nameStore   (the number is the command's tag:u8)
+ *           | 7 by | 8 changeAccess | 9 txn | 10 setStoreId (the number is the command's tag:u8)
  *           | 11 grantLease | 12 revokeLease | 13 endLeases | 14 putLeased   (only in format 2)
- *           | 20 deleteRange | 21 orderedTxn | 22 compact | 23 leapAhead   (only in format 2)
+ *           | 20 deleteRange | 21 orderedTxn | 22 compact | 23 bumpRevision   (only in format 2)
  *           | 24 shardStep   (only in format 4)
  *           | 34 grantLease owner   (only in format 5)
  *           | 35 fencedOnce   (only in format 6)
@@ -23,11 +23,11 @@
  * expire   := count:u32 (key revision:i64)*
  * once     := clientLength:u8 client sequence:u64
  *             command (after its tag: 1 to 4, 9, 14, 20 or 21)
- * fencedOnce := as once, with this before the command: nextAttempt:u64
+ * fencedOnce := as once, with this before the command: nextEpoch:u64
  *             (0 | 1 clientLength:u8 client sequence:u64, the request of which it is a part)
- * by       := userId credential directoryRevision:u64  command (after its tag: not 5, 7, 10, 13 or 24)
+ * by       := userId credential authRevision:u64  command (after its tag: not 5, 7, 10, 13 or 24)
  * credential := 1 keyId | 2 tokenId epoch:u64 | 3 certificate
- * nameStore := storeId:u64, not 0
+ * setStoreId := storeId:u64, not 0
  * grantLease := leaseId:u64 timeToLiveMillis:u64     revokeLease := leaseId:u64
  * owner    := 0 (none) | 1 (the users without a root) | 2 key (the users with this root)
  * endLeases := term:u64 count:u32 (leaseId:u64 grantIndex:u64)*
@@ -36,11 +36,11 @@
  *           | 6 setDisabled userId disabled:u8 atMillis:i64
  *           | 7 setPassword userId hash:text epoch:i64 atMillis:i64
  *           | 8 addKey apiKey | 9 deleteKey keyId | 10 revoke revokedToken
- *           | 11 noteUse count:u32 (keyId atMillis:i64)* | 12 resetAdmin user
+ *           | 11 recordKeyUse count:u32 (keyId atMillis:i64)* | 12 resetAdmin user
  *           | 13 addRole namedRole | 14 deleteRole role:text | 15 grantPermission role:text permission
  *           | 16 revokePermission role:text range | 17 grantRole userId role:text atMillis:i64
- *           | 18 revokeRole userId role:text atMillis:i64 | 19 demandCredentials tokenSecret:text
- *           | 20 endDemand   (13 to 20 only in format 3)
+ *           | 18 revokeRole userId role:text atMillis:i64 | 19 enableAuth tokenSecret:text
+ *           | 20 disableAuth   (13 to 20 only in format 3)
  * deleteRange := count:u32 range*  keysAtMost:u32 bytesAtMost:u64 whole:u8 deletedBefore:u64
  * range    := flags:u8 (1 lower bound, 2 inclusive, 4 upper bound, 8 inclusive)  key? key?
  *           | 16 key (the range of this key alone)
@@ -50,38 +50,38 @@
  * steps    := count:u32 (1 put, after its tag | 2 rewrite | 3 range (delete) | 4 branches)*
  *           up to 16 branches deep
  * rewrite  := key flags:u8 (1 value, 2 lifetime)  value?  (deadlineMillis:i64 leaseId:u64)?
- * compact  := revision:u64     leapAhead := above:u64
+ * compact  := revision:u64     bumpRevision := above:u64
  * precondition := 0 none | 1 exists | 2 absent | 3 version:i64 | 4 count:u8 revision:i64*
  * key      := length:u16 bytes | 0:u16 length:u32 bytes (longer keys, only in format 2)
  * value    := length:u32 bytes
- * shardStep := 1 range replicas (add) | 2 shardId:u64 stage:u8 nextAttempt:u8 (advance)
- *           | 3 shardId:u64 (remove) | 4 attempt:u64 move range (release)
- *           | 5 attempt:u64 revision:u64 count:u32 (leaseId:u64 timeToLiveMillis:u64)*
- *               count:u32 arrival* (adopt)
- *           | 6 attempt:u64 revision:u64 move range (hold)
- *           | 7 attempt:u64 keysAtMost:u32 range (discard)
- *           | 8 count:u32 directoryEntry* (adopt the directory)
+ * shardStep := 1 range replicas (add) | 2 shardId:u64 stage:u8 nextEpoch:u8 (set stage)
+ *           | 3 shardId:u64 (remove) | 4 epoch:u64 transfer range (release)
+ *           | 5 epoch:u64 revision:u64 count:u32 (leaseId:u64 timeToLiveMillis:u64)*
+ *               count:u32 transferredKey* (ingest)
+ *           | 6 epoch:u64 revision:u64 transfer range (acquire)
+ *           | 7 epoch:u64 keysAtMost:u32 range (discard)
+ *           | 8 count:u32 authEntry* (install auth state)
  *           | 9 leaseId:u64 timeToLiveMillis:u64 (copy a lease)
  *           | 10 count:u32 (leaseId:u64 timeToLiveMillis:u64)* (end copies)
- *           | 11 shardId:u64 replicas (place) | 12 range replicas (add automatically)
+ *           | 11 shardId:u64 replicas (set replicas) | 12 range replicas (add automatically)
  *           | 13 shardId:u64 into:u64 (merge) | 14 range quotaBytes:u64 (keep together)
- *           | 15 range (let split) | 16 shardId:u64 count:u32 leaseId:u64* (lend)
- *           | 17 attempt:u64 key offset:u32 value (append; format 5, like the next three)
- *           | 18 base:u64 count:u32 directoryEntry* count:u32 directoryEntry* (amend the directory)
- *           | 19 shardId:u64 attempt:u64 (renumber) | 20 shardId:u64 attempt:u64 (cancel)
- *           | 37 (keep lapsed keys; format 5) | 38 (require fences; format 6)
- * claimStep := 1 id home:u64 count:u32 range* (take)       the command's tag is 25
- *           | 2 id edits shares (0 | 1 client:text sequence:u64 outcome) (commit)
- *           | 3 id edits (settle) | 4 id (forget) | 5 millis:u64 (pause)
- *           | 6 count:u32 range* client:text sequence:u64 outcome (remember; format 6)
- * shares   := count:u32 (shardId:u64 edits)*
- * edits    := count:u32 (1 key value deadlineMillis:i64 leaseId:u64
+ *           | 15 range (allow split) | 16 shardId:u64 count:u32 leaseId:u64* (register leases)
+ *           | 17 epoch:u64 key offset:u32 value (append; format 5, like the next three)
+ *           | 18 base:u64 count:u32 authEntry* count:u32 authEntry* (amend auth state)
+ *           | 19 shardId:u64 epoch:u64 (renumber) | 20 shardId:u64 epoch:u64 (cancel)
+ *           | 37 (keep expired keys; format 5) | 38 (require fences; format 6)
+ * twoPhaseStep := 1 id primary:u64 count:u32 range* (prepare)    the command's tag is 25
+ *           | 2 id mutations shardWrites (0 | 1 client:text sequence:u64 outcome) (commit)
+ *           | 3 id mutations (resolve) | 4 id (forget) | 5 millis:u64 (pause)
+ *           | 6 count:u32 range* client:text sequence:u64 outcome (record outcome; format 6)
+ * shardWrites := count:u32 (shardId:u64 mutations)*
+ * mutations := count:u32 (1 key value deadlineMillis:i64 leaseId:u64
  *           | 2 key deadlineMillis:i64 leaseId:u64 (the value stays) | 3 range (delete))*
- * arrival  := key (0 | 1 value version:u64 createRevision:u64 modRevision:u64 deadlineMillis:i64
- *             leaseId:u64)
+ * transferredKey := key (0 | 1 value version:u64 createRevision:u64 modRevision:u64
+ *               deadlineMillis:i64 leaseId:u64)
  * replicas := count:u32 (node:text address:text)*
  * stage    := 0 filling | 1 serving | 2 returning | 3 ended
- * move     := shardId:u64 back:u8
+ * transfer := shardId:u64 back:u8
  *
  * outcome  := 1 revision:u64 version:u64          written
  *           | 2 revision:u64 existed:u8           deleted
@@ -97,7 +97,7 @@
  *           | 12 code:u8                          access refused
  *           | 13 code:u8                          denied
  *           | 14 revision:u64 succeeded:u8 count:u32 (version:u64 existed:u8)*   transaction applied
- *           | 15 storeId:u64                      store named
+ *           | 15 storeId:u64                      store id set
  *           | 16                                  lease granted
  *           | 17                                  lease exists
  *           | 18                                  lease not found
@@ -108,20 +108,22 @@
  *           | 27 revision:u64                     compacted
  *           | 28 floor:u64                        already compacted
  *           | 29 storeRevision:u64                revision not reached
- *           | 30                                  the keys are elsewhere
+ *           | 30                                  wrong shard
  *           | 31 number:u64 hasMore:u8            shard step done
  *           | 32                                  shard step refused
  *
- * directoryEntry := 1 revision:u64 | 2 user | 3 apiKey | 4 revokedToken
- *           | 5 namedRole | 6 user count:u8 role:text* | 7 tokenSecret:text (credentials are demanded)
- * shardEntry := 1 attempt:u64 count:u32 range* (the keys that the group serves)
- *           | 2 shardId:u64 (the last one) | 3 shardId:u64 attempt:u64 sinceMillis:i64 stage:u8 range
+ * authEntry := 1 revision:u64 | 2 user | 3 apiKey | 4 revokedToken
+ *           | 5 namedRole | 6 user count:u8 role:text*
+ *           | 7 tokenSecret:text (authentication is enabled)
+ * shardEntry := 1 epoch:u64 count:u32 range* (the keys that the group serves)
+ *           | 2 shardId:u64 (the last one) | 3 shardId:u64 epoch:u64 sinceMillis:i64 stage:u8 range
  *             replicas | 4 as 3, and partner:u64 automatic:u8
- *           | 5 range quotaBytes:u64 (kept together)
- *           | 6 range source:u64 attempt:u64 atMillis:i64 (a recent move)
- *           | 7 granted:u64 pausedUntilMillis:i64 (the gate of claims)
- *           | 8 id home:u64 count:u32 range* shares (a claim) | 9 leaseId:u64 shardId:u64 (a loan)
- *           | 30 (lapsed keys are kept; snapshots of format 9)
+ *           | 5 range quotaBytes:u64 (no-split range)
+ *           | 6 range source:u64 epoch:u64 atMillis:i64 (a recent transfer)
+ *           | 7 granted:u64 pausedUntilMillis:i64 (the prepare gate)
+ *           | 8 id primary:u64 count:u32 range* shardWrites (an intent)
+ *           | 9 leaseId:u64 shardId:u64 (a lease's shard)
+ *           | 30 (expired keys are kept; snapshots of format 9)
  *           | 31 (fences are required; snapshots of format 10)
  * namedRole := name:text count:u16 permission*
  * permission := 1 read range | 2 write range | 3 both range
@@ -135,10 +137,10 @@
  * id       := u128, a UUID                    text  := length:u8 UTF-8
  * </pre>
  *
- * <p>A batch has format 2 only if it uses what version 1.0.0 does not know: a command with a tag
- * above 10, or a comparison of a lease. It has format 3 only if it changes named roles or the
- * demand for credentials, or gives a user a root. It has format 4 only if it has a step of a shard
- * or of a claim. The grammar marks what needs the formats 5 and 6.
+ * <p>A batch has format 2 only if it uses what version 0.1.0 does not know: a command with a tag
+ * above 10, or a comparison of a lease. It has format 3 only if it changes named roles, enables or
+ * disables authentication, or gives a user a root. It has format 4 only if it has a step of a shard
+ * or of an intent. The grammar marks what needs the formats 5 and 6.
  *
  * <p>All numbers are big-endian. A reader trusts no length: it never allocates more than the bytes
  * that are left to read.

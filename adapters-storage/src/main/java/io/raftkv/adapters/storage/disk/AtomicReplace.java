@@ -2,7 +2,10 @@ package io.raftkv.adapters.storage.disk;
 
 import java.io.IOException;
 
-/** The replacement of a file. After a crash the file has either its old or its new content. */
+/**
+ * Replaces a file atomically, by renaming a temporary file. After a crash the file has either its
+ * old or its new content.
+ */
 public final class AtomicReplace {
   private AtomicReplace() {}
 

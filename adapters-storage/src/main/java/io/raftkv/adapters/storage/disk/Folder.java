@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A folder of files on a disk. Safe for any thread.
+ * A folder of files on a disk. Thread-safe.
  *
  * <p>A created, renamed or deleted name is visible at once, but survives a power loss only after
  * {@link #sync}. The bytes written to a file survive only after {@link DiskFile#sync}.
@@ -55,7 +55,7 @@ public interface Folder {
   /** Makes all names that were created, renamed or deleted so far durable. */
   void sync() throws IOException;
 
-  /** Returns how many more bytes the disk can take, as the system tells; 0 if full or unknown. */
+  /** Returns how many more bytes the disk can take, as the system reports; 0 if full or unknown. */
   long usableBytes() throws IOException;
 
   /**

@@ -15,9 +15,9 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The encryption of a server's files, from its start to its end. Before the logs are opened, it
- * brings all files to the wanted state: encrypted with the current data key, or plain. While the
- * server runs, it follows the master key. Safe for any thread; the methods block.
+ * Manages the encryption at rest of a server's files. Before the logs are opened, it brings all
+ * files to the wanted state: encrypted with the current data key, or plain. While the server runs,
+ * it follows the master key. Thread-safe; the methods block.
  */
 public final class FolderEncryption {
   private static final Logger LOG = LogManager.getLogger(FolderEncryption.class);
@@ -51,7 +51,7 @@ public final class FolderEncryption {
   public record Status(String masterKey, boolean complete) {}
 
   /**
-   * Creates the object. Nothing is touched before {@link #prepare}.
+   * Touches nothing before {@link #prepare}.
    *
    * @param masters null if no master key was given
    * @param enabled whether files are to be encrypted; then {@code masters} must not be null

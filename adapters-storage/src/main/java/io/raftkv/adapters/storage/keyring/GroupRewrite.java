@@ -18,7 +18,7 @@ final class GroupRewrite {
 
   private GroupRewrite() {}
 
-  /** Returns a line for each damaged file, which stays as it is for the recovery to judge. */
+  /** Returns a line for each damaged file, which stays as it is for the recovery to check. */
   static List<String> run(Folder log, Folder snapshotFiles)
       throws IOException, UnreadableBytesException {
     SnapshotFolder snapshots = new SnapshotFolder(snapshotFiles);

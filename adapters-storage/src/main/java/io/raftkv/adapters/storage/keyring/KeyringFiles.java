@@ -17,8 +17,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The two files of a keyring. There are two, because no data can be read without one of them. The
- * package description specifies the format. For one thread.
+ * The two files of a keyring. The second is a copy, because no data can be read without the
+ * keyring. The package description specifies the format. For one thread.
  */
 final class KeyringFiles {
   static final List<String> NAMES = List.of("data-keys", "data-keys.copy");

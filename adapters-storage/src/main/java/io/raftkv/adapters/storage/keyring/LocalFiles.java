@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The files of a node on the machine's file system. */
+/** The {@link NodeFiles} on the machine's file system. */
 record LocalFiles(Path dataFolder, FolderEncryption.RaftLogs raftLogs) implements NodeFiles {
   @Override
   public String describe() {

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The files of a node, as a change of their encryption needs them. Tests replace it. */
+/** The access to a node's files that {@link FolderEncryption} needs. Tests replace it. */
 interface NodeFiles {
   /** Returns the data folder, for messages. */
   String describe();

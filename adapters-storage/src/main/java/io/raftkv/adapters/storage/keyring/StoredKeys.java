@@ -17,12 +17,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a data folder, for the offline tools. All methods take null for the master keys if
- * none were given.
+ * The encryption keys of a data folder, for the offline tools. All methods take null for the master
+ * keys if none were given.
  *
  * @param keys keys that read the folder's files, and write new ones as its server would
  * @param status the state of the keyring; null if the folder is not encrypted
- * @param faults a line for each fault of the keyring that a start repairs
+ * @param faults a line for each defect of the keyring that a start repairs
  */
 public record StoredKeys(
     DataKeys keys, FolderEncryption.@Nullable Status status, List<String> faults) {
@@ -31,7 +31,6 @@ public record StoredKeys(
 
   private static final int BEGINNING_BYTES = 64;
 
-  /** Copies the list. */
   public StoredKeys {
     faults = List.copyOf(faults);
   }

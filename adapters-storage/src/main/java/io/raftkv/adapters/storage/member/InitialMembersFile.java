@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The file that names the nodes which create the group of a restored shard. The table of shards
- * cannot tell them, because it may change before the last of these nodes starts.
+ * The file that names the initial members of the group of a restored shard. The shard map cannot be
+ * used for that, because it may change before the last of these nodes starts.
  */
 public final class InitialMembersFile {
   private static final String NAME = "first-members";

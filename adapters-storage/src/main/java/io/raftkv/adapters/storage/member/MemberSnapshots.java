@@ -54,7 +54,8 @@ public final class MemberSnapshots implements SnapshotStore {
   /** Held while a thread writes to the folder of the snapshots, or must find it unchanged. */
   private final ReentrantLock writing = new ReentrantLock();
 
-  private final Object gate = new Object(); // guards the keeper, which is for one thread at a time
+  private final Object gate =
+      new Object(); // guards the snapshotter, which is for one thread at a time
   private @Nullable Parts parts; // guarded by gate
   private boolean closed; // guarded by gate
   private volatile @Nullable AppliedState newest;

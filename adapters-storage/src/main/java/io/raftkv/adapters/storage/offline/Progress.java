@@ -2,7 +2,6 @@ package io.raftkv.adapters.storage.offline;
 
 /** Receives the progress of a long task, on the thread that does the work. */
 public interface Progress {
-  /** Ignores all progress. */
   Progress NONE =
       new Progress() {
         @Override

@@ -5,7 +5,7 @@ import io.raftkv.domain.command.Command;
 import io.raftkv.domain.hash.StateDigest;
 
 /**
- * The description of a snapshot.
+ * The summary of a snapshot that the offline tools show.
  *
  * @param index the last log entry in the snapshot
  * @param revision the revision of the store

@@ -14,9 +14,9 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A start that keeps history: it loads the older of the two snapshots, and applies the log up to
- * the newest one. Then watches and reads can begin before the newest snapshot, as if the node had
- * not been restarted.
+ * Rebuilds the MVCC history at a start: loads the older of the two snapshots, and applies the log
+ * up to the newest one. Then watches and reads can begin before the newest snapshot, as if the node
+ * had not been restarted.
  *
  * <p>The newest snapshot still decides. Its checksums are verified, and the state must be equal to
  * the one that its header describes. Otherwise the snapshot itself is loaded.
@@ -71,7 +71,7 @@ public final class HistoryReplay {
         state.install(loader, snapshots.load(older, loader).view());
       }
     } catch (IOException | MalformedBytesException e) {
-      return null; // the caller finds the same fault, if it matters
+      return null; // the caller finds the same error, if it matters
     }
     if (!replay(first, newest.index()) || !state.view().equals(goal.view())) {
       LOG.info("the history before the newest snapshot is not available after this start");

@@ -36,7 +36,6 @@ public final class Recovery {
     this.target = target;
   }
 
-  /** The result of a recovery. */
   public sealed interface Result {
     /**
      * The log cannot be used.
@@ -45,7 +44,6 @@ public final class Recovery {
      * @param badReasons the damaged snapshots that were passed over, with the damage of each
      */
     record Refused(String what, List<String> badReasons) implements Result {
-      /** Copies the list. */
       public Refused {
         badReasons = List.copyOf(badReasons);
       }

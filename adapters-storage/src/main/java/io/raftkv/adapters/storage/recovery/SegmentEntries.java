@@ -15,7 +15,6 @@ import java.util.function.Consumer;
 public final class SegmentEntries implements LogPrefix {
   private final Folder folder;
 
-  /** Creates an object for the segments in the folder. */
   public SegmentEntries(Folder folder) {
     this.folder = folder;
   }

@@ -7,15 +7,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 
 /**
- * The mark of how far the log is known to be synced, in a file beside the segments. If the log ends
- * before the marked index, acknowledged entries are lost. Without the mark, the zeros at the end of
- * a segment would hide the loss.
+ * The index up to which the write-ahead log is known to be synced, in a file beside the segments.
+ * If the log ends before the marked index, acknowledged entries are lost. Without the mark, the
+ * zeros at the end of a segment would hide the loss.
  *
  * <p>The file has two slots of one sector each, written in turn, so a torn write leaves the older
  * slot intact. For one thread.
  */
 public final class DurableMark implements AutoCloseable {
-  /** The name of the mark's file. */
   public static final String NAME = "durable.mark";
 
   private static final long MAGIC = 0x524B564D_41524B31L; // "RKVMARK1"
@@ -117,7 +116,6 @@ public final class DurableMark implements AutoCloseable {
     return new DurableMark(file, Math.max(first, second), first > second ? 1 : 0);
   }
 
-  /** Returns the marked index. */
   public long marked() {
     return marked;
   }

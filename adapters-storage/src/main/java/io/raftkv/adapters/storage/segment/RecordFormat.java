@@ -5,7 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The layout of segments and records; the package description specifies it. */
+/**
+ * The layout of the write-ahead log's segments and records; the package description specifies it.
+ */
 public final class RecordFormat {
   static final int SEGMENT_HEADER_BYTES = 32;
 

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** The segment that new records are written to. For one thread. */
+/** The segment of the write-ahead log that new records are written to. For one thread. */
 public final class Segment implements AutoCloseable {
   /**
    * The number of zeros written between two syncs. A longer sync would delay the syncs of the log.
@@ -172,7 +172,7 @@ public final class Segment implements AutoCloseable {
 
   /**
    * Syncs the file. A sync that fails for lack of space has lost pages like any other failed sync,
-   * so it counts as a disk fault, not as a full disk.
+   * so it counts as a disk error, not as a full disk.
    */
   private static void sync(DiskFile file) throws IOException {
     try {

@@ -61,7 +61,6 @@ public final class SegmentRewrite {
         end instanceof SegmentReader.End.Torn torn ? torn.dirtyEnd() - torn.offset() : 0);
   }
 
-  /** The result of a rewrite. */
   public sealed interface Result {
     /**
      * All entries have the current key.

@@ -9,14 +9,14 @@ public final class MalformedSnapshotException extends MalformedBytesException {
   private final String what;
   private final long offset;
 
-  /** Creates the exception with a description of the fault and its offset in the file. */
+  /** Creates the exception with a description of the damage and its offset in the file. */
   MalformedSnapshotException(String what, long offset) {
     super("at offset " + offset + ": " + what);
     this.what = what;
     this.offset = offset;
   }
 
-  /** Returns the description of the fault, without the offset. */
+  /** Returns the description of the damage, without the offset. */
   public String what() {
     return what;
   }

@@ -8,7 +8,7 @@ import java.security.MessageDigest;
 /**
  * Copies a snapshot as a seed, the snapshot that a new log starts from. The copy has neither the
  * term of the old log nor the identity of the old store, and has checksums of its own. The copy
- * says whether the state was restored, so that its revisions leap ahead. The caller verifies the
+ * says whether the state was restored, so that its revisions are bumped. The caller verifies the
  * source snapshot while it is copied. Not thread-safe.
  */
 final class SeedCopy implements SnapshotWriter.Sink {

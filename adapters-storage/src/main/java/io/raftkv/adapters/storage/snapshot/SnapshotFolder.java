@@ -42,7 +42,6 @@ public final class SnapshotFolder {
   private final Folder folder;
   private final SnapshotRefCounts readers;
 
-  /** Creates an object for the snapshots in the folder. */
   public SnapshotFolder(Folder folder) {
     this.folder = folder;
     this.readers = new SnapshotRefCounts(folder);
@@ -92,7 +91,7 @@ public final class SnapshotFolder {
 
   /**
    * Opens the snapshot for reading, for any length of time. The stream has the plain bytes, and
-   * stays whole even if the snapshot is removed. Safe for any thread.
+   * stays whole even if the snapshot is removed. Thread-safe.
    */
   public InputStream open(Stored stored) throws IOException {
     try {

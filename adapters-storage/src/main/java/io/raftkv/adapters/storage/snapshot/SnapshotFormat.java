@@ -16,17 +16,17 @@ final class SnapshotFormat {
   /** The newest version, for groups that require fences. */
   static final int VERSION = 10;
 
-  /** The version for states with owners of leases, and for groups that keep lapsed keys. */
+  /** The version for states with owners of leases, and for groups that keep expired keys. */
   static final int VERSION_WITH_OWNERS = 9;
 
   /** The version for states with shards. */
   static final int VERSION_WITH_SHARDS = 8;
 
-  /** The version for states with named roles, users with a root, or a demand for credentials. */
+  /** The version for states with named roles, users with a root, or authentication enabled. */
   static final int VERSION_WITH_ROLES = 7;
 
   /**
-   * The version for states that use other things that 1.0.0 does not know. Its first block, and
+   * The version for states that use other things that 0.1.0 does not know. Its first block, and
    * that of later versions, says what versions 3 to 5 tell apart.
    */
   static final int VERSION_WITH_LEASES = 6;
@@ -40,7 +40,7 @@ final class SnapshotFormat {
   /** The version of a state without a store identity. */
   static final int VERSION_WITHOUT_STORE = 3;
 
-  /** The oldest version that is read; it has no directory of users. */
+  /** The oldest version that is read; it has no auth state. */
   static final int VERSION_OLDEST = 2;
 
   static final byte KEYS = 1;
@@ -91,7 +91,7 @@ final class SnapshotFormat {
     return out.clear();
   }
 
-  /** Returns the oldest version that can express the whole view of a state of 1.0.0. */
+  /** Returns the oldest version that can express the whole view of a state of 0.1.0. */
   private static int version(AppliedState view) {
     if (view.restored()) {
       return VERSION_RESTORED;

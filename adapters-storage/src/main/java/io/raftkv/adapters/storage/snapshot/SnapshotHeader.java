@@ -3,7 +3,7 @@ package io.raftkv.adapters.storage.snapshot;
 import io.raftkv.domain.hash.AppliedState;
 
 /**
- * The description of a snapshot in its header.
+ * The content of a snapshot file's header.
  *
  * @param view the summary of the state
  * @param createdAtMillis the time when the snapshot was begun, in milliseconds since the epoch, by

@@ -273,7 +273,7 @@ public final class SnapshotReader {
     return true;
   }
 
-  /** Checks the order of the blocks: keys first, then the directory, then the clients. */
+  /** Checks the order of the blocks: keys first, then the auth state, then the clients. */
   private void checkOrder(byte type, String otherwise, long start)
       throws MalformedSnapshotException {
     if (last != SnapshotFormat.KEYS && last != type) {

@@ -9,7 +9,7 @@ import java.util.Map;
 
 /**
  * Counts the open readers of each snapshot. A snapshot with readers may be removed, but not
- * shortened. Safe for any thread.
+ * shortened. Thread-safe.
  */
 final class SnapshotRefCounts {
   private final Folder folder;

@@ -66,7 +66,7 @@ public final class Snapshotter {
   }
 
   /**
-   * Creates a keeper for a recovered log.
+   * Creates a snapshotter for a recovered log.
    *
    * @param every the least number of writes between two snapshots
    * @param whenEnded called on the executor's thread when a snapshot has ended; must cause a call
@@ -187,7 +187,7 @@ public final class Snapshotter {
             if (reply == null) {
               reply = new SnapshotReply.Failed("keys moved from shard to shard all the time");
             }
-          } catch (RuntimeException | Error fault) { // the callers need an answer in either case
+          } catch (RuntimeException | Error fault) { // the callers need a reply in either case
             LOG.error("a snapshot failed unexpectedly; the log goes on", fault);
             reply = new SnapshotReply.Failed("the snapshot failed; see the log of the node");
           }

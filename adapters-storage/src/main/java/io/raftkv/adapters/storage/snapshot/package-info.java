@@ -18,13 +18,13 @@
  *             the codec package; only since version 9)
  *           | entry*          (type 1, if there are no leases)
  *           | leasedEntry*    (type 6, if there are leases; only since version 6)
- *           | directoryEntry* (type 3, after all keys)
+ *           | authEntry*      (type 3, after all keys)
  *           | client*         (type 2, after all other blocks)
  * entry    := key, as in a batch  valueLength:u32 value  version:u64  createRevision:u64
  *             modRevision:u64  deadlineMillis:i64
  * leasedEntry := entry leaseId:u64 (0: the key has none)
  * lease    := leaseId:u64  timeToLiveMillis:u64  grantIndex:u64
- * shardEntry, directoryEntry := as in the codec package; a user comes before the user's keys and tokens
+ * shardEntry, authEntry := as in the codec package; a user comes before the user's keys and tokens
  * client   := nameLength:u8 name  lastSeenMillis:i64  forgottenUpTo:u64  count:u32
  *             (sequence:u64 outcome)*     the longest silent client first; outcome as in the codec
  * end      := type:u8=255  length:u32=32  payloadCrc32c:u32  crc32c:u32  sha256 (over all before
@@ -35,11 +35,11 @@
  *
  * <p>A state without a store identity is written as version 3, one with an identity as version 4.
  * Version 5 is a restored state to which nothing has been applied yet; it has no store identity.
- * Version 6 is a state that has something that version 1.0.0 does not know: leases, keys of more
+ * Version 6 is a state that has something that version 0.1.0 does not know: leases, keys of more
  * than 65,535 bytes, outcomes with a number above 15, or a compaction by a command. Version 7 has
- * entries of the directory with a number above 4: named roles, the demand for credentials, or a
- * user with a root. Version 8 has shards. Version 9 has a lease with an owner, or keeps lapsed
- * keys. Version 10 requires fences.
+ * entries of the auth state with a number above 4: named roles, the switch that enables
+ * authentication, or a user with a root. Version 8 has shards. Version 9 has a lease with an owner,
+ * or keeps expired keys. Version 10 requires fences.
  *
  * <p>A reader checks a block header's checksum before it allocates memory for the payload. In the
  * end it compares the state hash in the header with the hash of the loaded state. So it finds both

@@ -25,8 +25,8 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes gathered entries together, syncs once, applies them and answers their callers. Only the
- * log's thread uses this class, except for {@link #obstacle()}.
+ * Writes gathered entries to the write-ahead log together, syncs once, applies them and replies to
+ * their callers. Only the log's thread uses this class, except for {@link #obstacle()}.
  */
 final class LogWriter {
   private static final Logger LOG = LogManager.getLogger(LogWriter.class);
@@ -90,7 +90,7 @@ final class LogWriter {
       ByteBuffer payload,
       int payloadCrc,
       CompletableFuture<AppendReply> reply) {
-    /** Encodes and encrypts the batch. Its place in the log is not known yet. */
+    /** Encodes and encrypts the batch. Its position in the log is not known yet. */
     static Entry of(CommandBatch batch, BatchCipher cipher) {
       ByteBuffer encoded = ByteBuffer.allocate(BatchEncoder.size(batch));
       BatchEncoder.encode(batch, encoded);
@@ -100,7 +100,7 @@ final class LogWriter {
     }
   }
 
-  /** Returns why appends are refused now, or null if they can succeed. Safe for any thread. */
+  /** Returns why appends are refused now, or null if they can succeed. Thread-safe. */
   @Nullable Refusal obstacle() {
     if (failed) {
       return Refusal.LOG_FAILED;
@@ -165,7 +165,9 @@ final class LogWriter {
     entry.reply().complete(new AppendReply.Refused(why == null ? Refusal.DISK_FULL : why));
   }
 
-  /** Writes and syncs all added entries together, then applies them and answers their callers. */
+  /**
+   * Writes and syncs all added entries together, then applies them and replies to their callers.
+   */
   void flush() {
     Segment current = segment;
     if (buffered.isEmpty() || current == null) {
@@ -190,7 +192,7 @@ final class LogWriter {
     entries.forEach(entry -> entry.reply().complete(new AppendReply.Unknown(why)));
   }
 
-  /** Returns whether the entries were written. If the disk is full, answers their callers. */
+  /** Returns whether the entries were written. If the disk is full, replies to their callers. */
   private boolean write(Segment current, List<Entry> entries) throws IOException {
     int bytes = buffer.remaining();
     try {

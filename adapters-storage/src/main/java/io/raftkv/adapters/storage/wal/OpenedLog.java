@@ -24,8 +24,8 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A recovered log: its writer, its snapshots and its lock. It has no thread of its own, so tests
- * can run it step by step. For one thread, except for {@link #obstacle()}.
+ * A recovered write-ahead log: its writer, its snapshots and its lock. It has no thread of its own,
+ * so tests can run it step by step. For one thread, except for {@link #obstacle()}.
  */
 final class OpenedLog {
   private static final Logger LOG = LogManager.getLogger(OpenedLog.class);
@@ -173,7 +173,7 @@ final class OpenedLog {
     snapshots.removeUnfinished();
   }
 
-  /** Returns why appends are refused now, or null if they can succeed. Safe for any thread. */
+  /** Returns why appends are refused now, or null if they can succeed. Thread-safe. */
   @Nullable Refusal obstacle() {
     return writer.obstacle();
   }
@@ -183,11 +183,11 @@ final class OpenedLog {
     writer.add(entry);
   }
 
-  /** Makes all added entries durable, applies them and answers their callers. */
+  /** Makes all added entries durable, applies them and replies to their callers. */
   void flush() {
     writer.flush();
     if (writer.obstacle() == Refusal.LOG_FAILED) {
-      return; // the fault may have left the state half changed, so take no snapshot of it
+      return; // the error may have left the state half changed, so take no snapshot of it
     }
     long writes = writer.appliedWrites();
     long bytes = writer.appliedBytes();

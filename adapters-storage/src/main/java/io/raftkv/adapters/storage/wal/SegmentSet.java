@@ -10,7 +10,7 @@ import java.util.TreeMap;
 
 /**
  * The segments of a log. The log's thread adds segments while the snapshot thread removes some, so
- * neither thread can rely on a listing of the folder. Safe for any thread.
+ * neither thread can rely on a listing of the folder. Thread-safe.
  */
 final class SegmentSet {
   private final TreeMap<Long, Sized> byFirstIndex = new TreeMap<>(); // guarded by this

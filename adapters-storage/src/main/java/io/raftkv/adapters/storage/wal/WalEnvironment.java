@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.IntSupplier;
 
-/** The environment of a log: its folders, its threads and its random numbers. Tests replace it. */
+/**
+ * The environment of a write-ahead log: its folders, its threads and its random numbers. Tests
+ * replace it.
+ */
 interface WalEnvironment {
   /** Returns the folder of the segments, and creates the folder if it is missing. */
   Folder log() throws IOException;

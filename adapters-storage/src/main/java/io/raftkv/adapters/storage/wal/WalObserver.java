@@ -5,7 +5,6 @@ import io.raftkv.application.port.log.SyncObserver;
 
 /** An observer of the log, for metrics. Called on the log's threads; must not block or throw. */
 public interface WalObserver extends SnapshotObserver, SyncObserver {
-  /** An observer that does nothing. */
   WalObserver NONE =
       new WalObserver() {
         @Override

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.storage.wal;
 
 /**
- * The settings of a log.
+ * The settings of a write-ahead log.
  *
  * @param segmentBytes the size of a segment; a larger entry gets a segment of its own size
  * @param syncOnWrite whether each batch is synced before it is acknowledged; if not, a power loss

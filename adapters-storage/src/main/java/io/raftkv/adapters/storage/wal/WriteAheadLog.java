@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The log of a standalone node, with its snapshots. One thread writes the gathered batches, syncs
- * once, applies the batches and answers their callers. The package descriptions of {@code segment}
- * and {@code snapshot} specify the files; docs/storage.md lists the decisions of recovery.
+ * once, applies the batches and replies to their callers. The package descriptions of {@code
+ * segment} and {@code snapshot} specify the files; docs/storage.md lists the decisions of recovery.
  */
 public final class WriteAheadLog implements ReplicatedLog {
   private static final Logger LOG = LogManager.getLogger(WriteAheadLog.class);
@@ -169,7 +169,7 @@ public final class WriteAheadLog implements ReplicatedLog {
     }
   }
 
-  /** Answers the caller of a task that an internal error has interrupted. */
+  /** Replies to the caller of a task that an internal error has interrupted. */
   private static void answerAfterFault(Task task) {
     switch (task) {
       case Task.Append(LogWriter.Entry entry) ->
@@ -199,7 +199,7 @@ public final class WriteAheadLog implements ReplicatedLog {
   }
 
   /**
-   * Runs a step that may wait for the disk, and tells the observer. All writes wait meanwhile,
+   * Runs a step that may wait for the disk, and notifies the observer. All writes wait meanwhile,
    * whether the step syncs, creates a file or updates the mark.
    */
   private void runAtDisk(Runnable step) {

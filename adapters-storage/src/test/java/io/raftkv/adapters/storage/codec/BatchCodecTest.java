@@ -55,7 +55,7 @@ final class BatchCodecTest {
     }
   }
 
-  /** Nodes of version 1.0.0 read everything that does without leases. */
+  /** Nodes of version 0.1.0 read everything that does without leases. */
   @Test
   void onlyLeasesNeedTheSecondFormat() {
     Command.Put plain = new Command.Put(key(), Value.EMPTY, 5, Precondition.NONE);

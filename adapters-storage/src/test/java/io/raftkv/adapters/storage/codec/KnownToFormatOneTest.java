@@ -18,8 +18,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Lists everything that version 1.0.0 can read. A new kind needs the next format, in which nothing
- * else is written; docs/upgrades.md describes how. Otherwise nodes of version 1.0.0 would take the
+ * Lists everything that version 0.1.0 can read. A new kind needs the next format, in which nothing
+ * else is written; docs/upgrades.md describes how. Otherwise nodes of version 0.1.0 would take the
  * new kind for damage.
  */
 final class KnownToFormatOneTest {
@@ -133,6 +133,6 @@ final class KnownToFormatOneTest {
         "TxnApplied",
         "Written");
     assertEquals(20, AccessRefusal.values().length); // from 11 on only for named roles
-    assertEquals(10, Denial.values().length); // the 10th needs a demand for credentials
+    assertEquals(10, Denial.values().length); // the 10th needs authentication enabled
   }
 }

@@ -121,7 +121,7 @@ final class ShardCodecTest {
   }
 
   @Test
-  void theStepThatKeepsLapsedKeysNeedsTheFifthFormat() throws Exception {
+  void theStepThatKeepsExpiredKeysNeedsTheFifthFormat() throws Exception {
     CommandBatch batch =
         new CommandBatch(8, List.of(new Command.ShardOp(new ShardCommand.KeepExpired())));
     ByteBuffer bytes = ByteBuffer.allocate(BatchEncoder.size(batch));

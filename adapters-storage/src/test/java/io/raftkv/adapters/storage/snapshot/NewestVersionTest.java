@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A state has the newest version of the format only if it has what version 1.0.0 does not know. */
+/** A state has the newest version of the format only if it has what version 0.1.0 does not know. */
 final class NewestVersionTest {
   private static final RequestId ID = new RequestId("c", 1);
 
@@ -147,7 +147,7 @@ final class NewestVersionTest {
   }
 
   @Test
-  void namedRolesAndTheDemandForCredentialsSurviveARestart() throws Exception {
+  void namedRolesAndEnabledAuthSurviveARestart() throws Exception {
     User root =
         new User(new UUID(1, 1), "root", "$hash", Role.ADMIN, Scope.ALL, false, false, 0, 1, 1);
     change(new AccessChange.CreateFirstAdmin(root, null));
@@ -206,7 +206,7 @@ final class NewestVersionTest {
   }
 
   @Test
-  void theDemandForFencesSurvivesARestart() throws Exception {
+  void requiredFencesSurviveARestart() throws Exception {
     apply(new Command.ShardOp(new ShardCommand.RequireFences()));
     SnapshotFolder.Stored stored = write();
     assertEquals(10, version(stored));

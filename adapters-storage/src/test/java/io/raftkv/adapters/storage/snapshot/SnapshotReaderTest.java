@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests each check of the snapshot reader alone: the bytes have a single fault, and everything else
- * is correct. Covers row 5 of the table in docs/storage.md.
+ * Tests each check of the snapshot reader alone: the bytes have a single defect, and everything
+ * else is correct. Covers row 5 of the table in docs/storage.md.
  */
 final class SnapshotReaderTest {
   private static final int FIRST_BLOCK = SnapshotFormat.HEADER_BYTES;

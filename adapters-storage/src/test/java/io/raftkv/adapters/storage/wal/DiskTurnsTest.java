@@ -22,7 +22,7 @@ import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * The log's thread must tell its observer whenever it may wait for the disk. Otherwise nobody
+ * The log's thread must notify its observer whenever it may wait for the disk. Otherwise nobody
  * notices a disk that hangs.
  */
 final class DiskTurnsTest {

@@ -92,7 +92,7 @@ final class GoldenBytesTest {
           padded(512, "52 4B 56 4D 41 52 4B 31  00 00 00 00 00 00 01 02  94 A1 20 3C"),
           padded(512, "52 4B 56 4D 41 52 4B 31  00 00 00 00 00 00 01 03  66 CA A3 3F"));
 
-  /** The parts are: header, keys, directory, clients, end. */
+  /** The parts are: header, keys, auth state, clients, end. */
   private static final byte[] SNAPSHOT =
       hex(
           """
@@ -318,7 +318,7 @@ final class GoldenBytesTest {
         assertRead(SNAPSHOT, stateWithDirectory()).directory().entries());
   }
 
-  /** Format 2 has no directory of users. Backups in it can still be restored. */
+  /** Format 2 has no auth state. Backups in it can still be restored. */
   @Test
   void thePrintedSnapshotOfFormat2IsRead()
       throws IOException, MalformedSnapshotException, UnreadableBytesException {

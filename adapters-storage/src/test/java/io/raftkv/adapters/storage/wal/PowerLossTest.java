@@ -32,9 +32,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs random histories of appends, snapshots, restarts, full disks, failed syncs and power losses
  * between any two disk operations. Each history is checked against a model.
  *
- * <p>All acknowledged writes must be there, and no refused write. Of the writes without an answer,
- * a prefix may be there. Without syncs, a power loss leaves a prefix of the writes, which includes
- * at least the ones made durable in another way.
+ * <p>All acknowledged writes must be there, and no refused write. Of the writes without a reply, a
+ * prefix may be there. Without syncs, a power loss leaves a prefix of the writes, which includes at
+ * least the ones made durable in another way.
  *
  * <p>To repeat a history, use {@code -Draftkv.seed=N}. To run more, use {@code
  * -Draftkv.histories=N}.

@@ -50,7 +50,6 @@ public final class Dump {
     public static final Range ALL = new Range(0, Long.MAX_VALUE);
   }
 
-  /** The result of a dump. */
   public sealed interface Result {
     /** Nothing can be shown. The reason says why, and what to do. */
     record Unusable(String reason) implements Result {}

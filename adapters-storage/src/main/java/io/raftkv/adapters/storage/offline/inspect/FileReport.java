@@ -4,7 +4,6 @@ import io.raftkv.adapters.storage.offline.SnapshotSummary;
 
 /** The result of reading one file of a data folder. */
 public sealed interface FileReport {
-  /** Returns the path of the file. */
   String file();
 
   /** A sound snapshot: all checksums and the hash of the state match. */
@@ -28,7 +27,6 @@ public sealed interface FileReport {
       long tornOffset,
       long tornBytes)
       implements FileReport {
-    /** Returns the number of records in the segment. */
     public long records() {
       return nextIndex - firstIndex;
     }

@@ -8,7 +8,7 @@ import java.util.List;
  * @param snapshots the reports on the snapshots, newest first
  * @param segments the reports on the segments, in the order of their entries
  * @param durableMark the last entry that is known to be synced; 0 if unknown
- * @param damage a line for each fault, with file and offset; empty if the folder is sound
+ * @param damage a line for each defect, with file and offset; empty if the folder is sound
  * @param notes a line for everything else worth knowing
  */
 public record FolderReport(
@@ -18,7 +18,6 @@ public record FolderReport(
     List<String> damage,
     List<String> notes,
     Start start) {
-  /** Copies the lists. */
   public FolderReport {
     snapshots = List.copyOf(snapshots);
     segments = List.copyOf(segments);

@@ -22,7 +22,6 @@ public final class MemberVerifier {
 
   private MemberVerifier() {}
 
-  /** The result of a verification. */
   public sealed interface Result {
     /** The data folder belongs to no cluster. */
     record NoMember() implements Result {}
@@ -126,7 +125,7 @@ public final class MemberVerifier {
 
   private @Nullable String damageIn(OfflineMember.Log log) {
     return switch (log) {
-      case OfflineMember.Log.Missing _ -> null; // objection() tells if that is a fault
+      case OfflineMember.Log.Missing _ -> null; // the member reports it if that is an error
       case OfflineMember.Log.Damaged(String what) -> what;
       case OfflineMember.Log.Sound(String folder, long first, long last, _, _, _) ->
           last >= first && first > covered + 1

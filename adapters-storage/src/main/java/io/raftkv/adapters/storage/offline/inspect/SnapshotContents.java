@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The numbers of a verified snapshot or backup.
+ * The statistics of a verified snapshot or backup.
  *
  * @param bytes the size of the snapshot
  * @param expiring the number of keys with a time to live

@@ -32,7 +32,6 @@ public final class Verifier {
     this.reports = reports;
   }
 
-  /** The result of a verification. */
   public sealed interface Result {
     /** The folder cannot be verified. The reason says why, and what to do. */
     record Unusable(String reason) implements Result {}

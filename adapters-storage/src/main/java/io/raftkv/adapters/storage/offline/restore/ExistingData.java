@@ -26,7 +26,9 @@ final class ExistingData {
 
   private ExistingData() {}
 
-  /** Returns the paths of the occupants, relative to the data folder. A missing folder has none. */
+  /**
+   * Returns the paths of the existing data, relative to the data folder. A missing folder has none.
+   */
   static List<String> of(Path dataFolder) throws IOException {
     List<String> found = new ArrayList<>();
     if (!Files.exists(dataFolder)) {
@@ -54,7 +56,7 @@ final class ExistingData {
     return found;
   }
 
-  /** Returns the occupants of the two folders only. */
+  /** Returns the existing data in the two folders only. */
   static List<String> of(Folder log, Folder snapshots) throws IOException {
     List<String> found = new ArrayList<>();
     add(found, DataFolderNames.LOG, log.list(), ExistingData::isLock);
@@ -83,7 +85,7 @@ final class ExistingData {
     return name.equals(DataFolderNames.LOCK);
   }
 
-  /** Returns whether the only occupant is a snapshot, as after a successful restore. */
+  /** Returns whether the only file is a snapshot, as after a successful restore. */
   static boolean isRestored(List<String> occupants) {
     return occupants.size() == 1
         && occupants.getFirst().startsWith(DataFolderNames.SNAPSHOTS + "/")
@@ -91,7 +93,7 @@ final class ExistingData {
             occupants.getFirst().substring(DataFolderNames.SNAPSHOTS.length() + 1));
   }
 
-  /** Returns the names of a few occupants, and the number of the others. */
+  /** Returns the names of a few files, and the number of the others. */
   static String describe(List<String> occupants) {
     int more = occupants.size() - NAMED_MAX;
     String named = String.join(", ", occupants.subList(0, Math.min(NAMED_MAX, occupants.size())));

@@ -16,14 +16,14 @@ import java.util.TreeMap;
  * @param replicas the number of nodes for each shard; 0 for as many as the shard had
  */
 public record NewCluster(String nodeId, Map<String, String> members, int replicas) {
-  /** Copies the map. */
   public NewCluster {
     members = Map.copyOf(members);
   }
 
   /**
-   * Returns the nodes of a shard. If the cluster has all nodes of the table, the shards stay where
-   * they were, since they fitted there. Otherwise they are dealt out in the order of their keys.
+   * Returns the nodes of a shard. If the cluster has all nodes of the shard map, the shards stay
+   * where they were, since they fitted there. Otherwise they are dealt out in the order of their
+   * keys.
    */
   Map<String, String> nodesOf(Shard shard, ShardMap map) {
     boolean stays =

@@ -47,7 +47,6 @@ public final class QuorumRecovery {
     this.member = member;
   }
 
-  /** The result of a recovery. */
   public sealed interface Result {
     /** The recovery was refused. The reason says why, and what to do. */
     record Refused(String reason) implements Result {}
@@ -76,7 +75,6 @@ public final class QuorumRecovery {
       AppliedState state,
       AuthState directory,
       List<String> notes) {
-    /** Copies the list. */
     public Report {
       notes = List.copyOf(notes);
     }

@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 public final class Restorer {
   private Restorer() {}
 
-  /** The result of a restore. */
   public sealed interface Result {
     /**
      * The restore was refused, and the folder holds no new data. The reason says why, and what to
@@ -61,7 +60,6 @@ public final class Restorer {
     record FromShards(
         SnapshotSummary summary, int shards, List<Long> own, long keys, AuthState directory)
         implements Result {
-      /** Copies the list. */
       public FromShards {
         own = List.copyOf(own);
       }
@@ -126,7 +124,7 @@ public final class Restorer {
 
   /**
    * Works as {@link #of(InputStream, String, Path, DataKeys, Progress)}, for a server that only
-   * shows the state. Its revisions begin with the snapshot's and do not leap ahead.
+   * shows the state. Its revisions begin with the snapshot's and are not bumped.
    */
   public static Result onTrial(
       InputStream in, String from, Path dataFolder, DataKeys keys, Progress progress)

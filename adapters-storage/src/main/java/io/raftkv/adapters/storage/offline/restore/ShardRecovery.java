@@ -65,7 +65,6 @@ public final class ShardRecovery {
    */
   public record Gap(KeyRange range, @Nullable Shard shard) {}
 
-  /** Creates a recovery that has read no replica yet. */
   public ShardRecovery() {}
 
   /**
@@ -138,7 +137,7 @@ public final class ShardRecovery {
     return Objects.requireNonNull(newest.get(0L)).territory().map();
   }
 
-  /** Returns the keys to take from each group. If two serve a key, the later move decides. */
+  /** Returns the keys to take from each group. If two serve a key, the later transfer decides. */
   private Map<Long, KeyRanges> sources() {
     Map<Long, KeyRanges> sources = new TreeMap<>();
     List<Replica> replicas = new ArrayList<>(newest.values());
@@ -148,7 +147,8 @@ public final class ShardRecovery {
     }
     for (Shard shard : map().live()) {
       Replica source = newest.get(shard.source());
-      // Between the last two steps of a move no group serves the keys, but the source has them all.
+      // Between the last two steps of a transfer no group serves the keys, but the source has them
+      // all.
       if (shard.isMoving()
           && source != null
           && source.territory().attempt() == shard.attempt()

@@ -105,7 +105,7 @@ public final class ShardRestorer {
                   cluster == null || read.backup.layout().map().live().isEmpty()
                       ? read.plain(dataFolder)
                       : read.node(dataFolder, cluster));
-      work.close(); // after a fault it stays, and marks the restore as unfinished
+      work.close(); // after an error it stays, and marks the restore as unfinished
       return result;
     }
   }
@@ -177,7 +177,7 @@ public final class ShardRestorer {
     return result(own, keys);
   }
 
-  /** Returns the frame of a shard. It gets the users later, once the old tokens have ended. */
+  /** Returns the metadata of a shard. It gets the users later, once the old tokens have ended. */
   private static StateMetadata ofShard(StateMetadata first, SpooledKeys keys) {
     List<Lease> copies =
         first.leases().stream()

@@ -27,8 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys of one range in a temporary, encrypted file. They are added in order, and can be read
- * once the file is closed. Faults of the disk are thrown as {@link UncheckedIOException}. For one
- * thread.
+ * once the file is closed. Disk errors are thrown as {@link UncheckedIOException}. For one thread.
  */
 final class SpooledKeys implements OwnedKeys {
   private final Path file;

@@ -42,7 +42,6 @@ public final class StandaloneToCluster {
     this.progress = progress;
   }
 
-  /** The result of a migration. */
   public sealed interface Result {
     /** The migration was refused, and nothing was changed. The reason says why, and what to do. */
     record Refused(String reason) implements Result {}

@@ -40,7 +40,7 @@ public final class StoredShards {
     }
   }
 
-  /** Returns the table of shards of a stopped node whose folders are sound. */
+  /** Returns the shard map of a stopped node whose folders are sound. */
   public static ShardMap table(Path dataFolder, DataKeys keys, OfflineMember member)
       throws IOException {
     StateMachine machine = new StateMachine(new Retention(0, 0), ChangeListener.NONE);

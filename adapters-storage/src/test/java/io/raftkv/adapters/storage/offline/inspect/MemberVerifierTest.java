@@ -32,7 +32,7 @@ final class MemberVerifierTest {
   @TempDir Path data;
   private Path snapshot = Path.of("");
 
-  /** A stopped node with a given identity, log and objection. */
+  /** A stopped node with a given identity, log and rejection reason. */
   private record StubMember(
       OfflineMember.@Nullable Identity identity, Log log, @Nullable String objection)
       implements OfflineMember {
@@ -133,7 +133,7 @@ final class MemberVerifierTest {
   }
 
   @Test
-  void objectionRefusesTheStartWithoutDamage() throws IOException {
+  void rejectionReasonRefusesTheStartWithoutDamage() throws IOException {
     MemberReport removed = report(sound(0, 9), "it was removed");
     assertEquals(List.of(), removed.damage());
     assertEquals("it was removed", removed.refusal());
