@@ -1,6 +1,9 @@
 package io.raftkv.adapters.http;
 
-/** An observer of finished requests. Called on I/O threads: must not block or throw. */
+/**
+ * An observer of finished HTTP requests, for metrics. Called on I/O threads: must not block or
+ * throw.
+ */
 @FunctionalInterface
 public interface HttpObserver {
   /**

@@ -84,7 +84,6 @@ final class RequestLog {
       }
     }
 
-    /** Returns the line's text. */
     String text(String id, @Nullable InetSocketAddress peer) {
       return String.format(
           Locale.ROOT,

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
-/** A connection that sends exactly the given bytes, and reads raw responses. */
+/** An HTTP test client that sends exactly the given bytes, and reads raw responses. */
 public final class RawHttp implements AutoCloseable {
   private static final int TIMEOUT_MILLIS = 20_000;
 
@@ -197,7 +197,6 @@ public final class RawHttp implements AutoCloseable {
     return in.read() < 0;
   }
 
-  /** Reads a line. */
   public String line() throws IOException {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int c = in.read(); c != '\n'; c = in.read()) {

@@ -3,7 +3,7 @@ package io.raftkv.adapters.http;
 import io.raftkv.application.api.admin.Backups;
 import java.util.concurrent.CompletableFuture;
 
-/** Backups whose state the test sets. */
+/** A fake of the backup use case, whose state the test sets. */
 public final class ScriptedBackups implements Backups {
   public volatile State answer = new State("/backups", new Stored("a.rkv", 1000), null);
 

@@ -51,7 +51,7 @@ import java.util.function.Consumer;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** An endpoint on a free loopback port, with the real store over a log in memory. */
+/** An HTTP endpoint on a free loopback port, with the real store over a log in memory. */
 public final class ServedStore implements AutoCloseable {
   public static final int REQUEST_BYTES_MAX = 1 << 20;
   private static final int CONNECTIONS_MAX = 4_000;
@@ -219,7 +219,7 @@ public final class ServedStore implements AutoCloseable {
                 observed.add(method + " " + template + " " + code + " " + received + " " + sent));
   }
 
-  /** Adds a shard to the table, by which callers are judged. */
+  /** Adds a shard to the shard map, against which callers are authorized. */
   public void addShard(String prefix) {
     KeyRange range = KeyRange.prefix(Key.of(prefix).toByteArray());
     ShardCommand step = new ShardCommand.Add(range, Map.of("n1", "host:7000"));

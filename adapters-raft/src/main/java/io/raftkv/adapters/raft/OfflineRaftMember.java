@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A stopped node of a cluster, whose log was written by Ratis. */
+/**
+ * The Raft log and the identity of a stopped cluster node, as the offline tools read and repair
+ * them.
+ */
 public final class OfflineRaftMember implements OfflineMember {
   private static final String ASIDE = ".before-recovery";
 

@@ -15,7 +15,7 @@ import io.raftkv.adapters.raft.replica.ReplicaInfo;
 import io.raftkv.application.api.Refusal;
 import io.raftkv.application.port.log.Replication.Participation;
 
-/** Tells how this node takes part in a group, for its health. Safe for any thread. */
+/** Reports how this node takes part in a Raft group, for health checks. Thread-safe. */
 final class ParticipationView {
   private final LocalIdentity identity;
   private final JoinState joining;

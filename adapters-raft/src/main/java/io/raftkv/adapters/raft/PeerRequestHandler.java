@@ -27,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the questions of other nodes. */
+/** Handles the {@link PeerMessage} requests that other nodes send to one group. */
 final class PeerRequestHandler implements PeerHandler {
   private final LocalIdentity identity;
   private final ServingState serving;
@@ -109,7 +109,7 @@ final class PeerRequestHandler implements PeerHandler {
       case PeerMessage.LeaseRequest(UUID clusterId, var asked) ->
           isOurCluster(clusterId) ? leases.answer(asked) : completed(new PeerMessage.NotLeader());
       case PeerMessage.ShardCall(PeerMessage.Bytes visit) -> visits.answer(visit);
-      default -> completed(new PeerMessage.Refused(Refusal.NO_LEADER)); // not a question
+      default -> completed(new PeerMessage.Refused(Refusal.NO_LEADER)); // not a request
     };
   }
 

@@ -32,12 +32,12 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends batches to the cluster's log. The leader appends a batch to its own replica. Any other
- * node sends the batch to the leader in one call.
+ * Routes proposed batches to the leader of a Raft group. The leader appends a batch to its own
+ * replica. Any other node sends the batch to the leader in one call.
  *
  * <p>A batch waits while there is no leader. It is sent again only if it is certain that it was not
  * applied and never will be. Otherwise its outcome is reported as unknown. A follower answers as
- * soon as the leader has applied the batch, and may apply it later itself. Safe for any thread.
+ * soon as the leader has applied the batch, and may apply it later itself. Thread-safe.
  */
 final class ProposalRouter {
   private static final Logger LOG = LogManager.getLogger(ProposalRouter.class);
@@ -116,8 +116,8 @@ final class ProposalRouter {
     }
 
     /**
-     * Runs one step of the attempt. The write, and its place in the group commit, wait for the
-     * reply. So a fault in any step must complete the reply.
+     * Runs one step of the attempt. The write, and its slot in the group commit, wait for the
+     * reply. So an error in any step must complete the reply.
      */
     private void guarded(Runnable step) {
       try {

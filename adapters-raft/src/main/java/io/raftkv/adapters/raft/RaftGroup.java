@@ -58,8 +58,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's part in one group of nodes that share a log. To the use cases it is the replicated
- * log; it also serves linearizable reads and changes of the members. Safe for any thread.
+ * This node's part in one Raft group. To the use cases it is the replicated log; it also serves
+ * linearizable reads and changes of the members. Thread-safe.
  */
 public final class RaftGroup implements ReplicatedLog, Replication {
   /** The number of batches under way at once: the next is sent while the quorum writes the last. */
@@ -106,7 +106,7 @@ public final class RaftGroup implements ReplicatedLog, Replication {
   /**
    * Creates a group. Nothing is changed on disk before {@link #start}.
    *
-   * @param network the way to the other nodes, which outlives the group
+   * @param network the connections to the other nodes, which outlive the group
    * @param clock this node's clock, which is compared with those of the others
    */
   public RaftGroup(

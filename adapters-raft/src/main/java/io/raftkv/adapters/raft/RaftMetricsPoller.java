@@ -16,7 +16,7 @@ import java.util.UUID;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
-/** Tells the observer what no event does: the size of the log, and how far followers lag. */
+/** Polls the Raft metrics that no event reports: the size of the log, and how far followers lag. */
 final class RaftMetricsPoller {
   private static final Logger LOG = LogManager.getLogger(RaftMetricsPoller.class);
 

@@ -167,7 +167,7 @@ final class OfflineRaftMemberTest {
   }
 
   @Test
-  void voteOlderThanTheLogIsAnObjection() throws IOException {
+  void voteOlderThanTheLogIsRejected() throws IOException {
     fill(segment());
     Files.writeString(log.resolve("raft-meta"), "term=1");
     assertTrue(String.valueOf(node.objection()).contains("is of term 1"));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Passes HTTP requests through the {@link AdmissionControl}, before their key and body are read.
- * Reads the credentials, and translates the entrance's answers. Thread-safe.
+ * Reads the credentials, and translates the decisions into HTTP. Thread-safe.
  */
 public final class AuthHandler {
   private static final HttpString API_KEY = new HttpString("X-API-Key");
@@ -49,7 +49,7 @@ public final class AuthHandler {
    * later.
    *
    * @throws RequestException 401, 403, 429, or 503 if the caller cannot be identified now; if the
-   *     call continues later, it answers with the error itself
+   *     call continues later, it responds with the error itself
    */
   void pass(HttpCall call, Rule rule, Runnable next) {
     AdmissionControl used = call.route().isForMonitoring() ? unlimited : entrance;
@@ -123,8 +123,8 @@ public final class AuthHandler {
   }
 
   /**
-   * Judges a node that wants to join by the cluster's token. Returns null if other credentials may
-   * count.
+   * Authenticates a node that wants to join by the cluster's token. Returns null if other
+   * credentials may count.
    */
   private static @Nullable Admission newcomer(
       AdmissionControl entrance, HttpCall call, Action action) {

@@ -54,7 +54,7 @@ public final class Dispatcher implements HttpHandler {
   /**
    * Creates the handler.
    *
-   * @param log told each call that has ended
+   * @param log receives each call that has ended
    */
   public Dispatcher(
       Routes routes,

@@ -24,8 +24,8 @@ final class EventSources {
   private EventSources() {}
 
   /**
-   * Answers the call with an empty stream if a browser's {@code EventSource} would give up because
-   * of the fault, although the fault will pass. Returns whether it did.
+   * Responds to the call with an empty stream if a browser's {@code EventSource} would give up
+   * because of the error, although the error will pass. Returns whether it did.
    */
   static boolean answers(HttpCall call, RequestException fault) {
     boolean passing = fault.status() == 503 || fault.status() == 429;

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 import org.xnio.IoUtils;
 
 /**
- * One request and its response. Used by one thread at a time: the exchange's I/O thread, or a
- * worker to which the I/O thread has handed the request.
+ * One HTTP request and its response, as the routes see them. Used by one thread at a time: the
+ * exchange's I/O thread, or a worker to which the I/O thread has handed the request.
  */
 public final class HttpCall {
   /** The size from which bodies are parsed, and values written as JSON, on a worker. */
@@ -126,7 +126,7 @@ public final class HttpCall {
     return body;
   }
 
-  /** Tells the listener, once, that the response was sent or never will be. */
+  /** Notifies the listener, once, that the response was sent or never will be. */
   void tellEnded() {
     if (!toldEnded) {
       toldEnded = true;
@@ -144,7 +144,6 @@ public final class HttpCall {
     return exchange;
   }
 
-  /** Returns the origin of the request. */
   public RequestOrigin origin() {
     return origin;
   }
@@ -154,7 +153,7 @@ public final class HttpCall {
     return exchange.getRequestMethod() + " " + route.template();
   }
 
-  /** Records that the call has passed the gate. */
+  /** Records that the call was admitted. */
   void admit(Admission.Granted passed) {
     admission = passed;
   }
@@ -197,7 +196,6 @@ public final class HttpCall {
     return reservation;
   }
 
-  /** Returns the query parameters. */
   public Query query() {
     Query parsed = query;
     if (parsed == null) {
@@ -207,7 +205,7 @@ public final class HttpCall {
     return parsed;
   }
 
-  /** Runs the step, and answers with an error if the step throws. */
+  /** Runs the step, and responds with an error if the step throws. */
   public void guard(Runnable step) {
     try {
       step.run();
@@ -309,7 +307,7 @@ public final class HttpCall {
     return unread;
   }
 
-  /** Answers without a body. */
+  /** Responds without a body. */
   public void empty(int status) {
     exchange.setStatusCode(status);
     if (exchange.isRequestComplete()) {
@@ -319,7 +317,7 @@ public final class HttpCall {
     }
   }
 
-  /** Answers with a body. */
+  /** Responds with a body. */
   public void send(int status, String contentType, ByteBuffer content) {
     reservation.startSending();
     exchange.setStatusCode(status);
@@ -342,12 +340,12 @@ public final class HttpCall {
     new EarlyResponse(exchange, unread(), this::tellEnded, this::closeConnection).send(content);
   }
 
-  /** Answers with a short JSON object. */
+  /** Responds with a short JSON object. */
   public void json(int status, Json.Fields fields) {
     send(status, JSON, Json.object(fields));
   }
 
-  /** Answers with the error. If a response is already under way, closes the connection instead. */
+  /** Responds with the error. If a response is already under way, closes the connection instead. */
   public void fail(RequestException fault) {
     if (exchange.isResponseStarted()) {
       closeConnection();

@@ -5,12 +5,14 @@ import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.problem.Problems;
 import java.util.Optional;
 
-/** The responses that may be long, and so need memory from the node's budget for answers. */
+/**
+ * Sends JSON responses that may be long, and so need memory from the node's budget for responses.
+ */
 public final class LongResponses {
   private LongResponses() {}
 
   /**
-   * Answers 200 with a JSON object.
+   * Responds 200 with a JSON object.
    *
    * @param bytes the approximate length of the JSON
    * @throws RequestException 503 if that is more than the call has reserved, and the memory is
@@ -21,7 +23,7 @@ public final class LongResponses {
     call.send(200, HttpCall.JSON, Json.object(Math.toIntExact(bytes), fields));
   }
 
-  /** Answers 200 with a JSON array in the same way. The callback writes its elements. */
+  /** Responds 200 with a JSON array in the same way. The callback writes its elements. */
   public static void jsonArray(HttpCall call, long bytes, Json.Fields elements) {
     reserve(call, bytes);
     call.send(200, HttpCall.JSON, Json.array(Math.toIntExact(bytes), elements));

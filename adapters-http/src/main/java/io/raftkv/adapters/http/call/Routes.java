@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** All routes. A request finds its route by the raw path, which is not decoded. */
+/**
+ * The routing table of the HTTP API. A request finds its route by the raw path, which is not
+ * decoded.
+ */
 public final class Routes {
   private static final Set<String> KNOWN_METHODS = Set.of("GET", "PUT", "POST", "DELETE", "HEAD");
 
@@ -35,7 +38,7 @@ public final class Routes {
   }
 
   /**
-   * A route, and the place of its variable in the raw path.
+   * A route, and the position of its variable in the raw path.
    *
    * @param keyEnd equal to {@code keyStart} if the route has no variable
    */
@@ -84,7 +87,6 @@ public final class Routes {
     return under != null && under.values().stream().anyMatch(Route::takesSlashes);
   }
 
-  /** Returns all routes. */
   public List<Route> all() {
     List<Route> all = new ArrayList<>(fixed.values());
     variable.values().forEach(routes -> all.addAll(routes.values()));

@@ -55,8 +55,9 @@ final class ClientAddressResolver {
    * Returns whether the request certainly comes from this machine: over loopback, not through a
    * proxy, and not from a script of another web page.
    *
-   * <p>A proxy on this machine that the configuration does not name sends strangers' requests over
-   * loopback too. It is recognised by its headers, or by HTTP/1.0, which nginx uses by default.
+   * <p>A proxy on this machine that the configuration does not name sends remote clients' requests
+   * over loopback too. It is recognised by its headers, or by HTTP/1.0, which nginx uses by
+   * default.
    */
   static boolean isLocal(HttpServerExchange exchange) {
     return peer(exchange).isLoopbackAddress()
@@ -67,7 +68,7 @@ final class ClientAddressResolver {
 
   /**
    * Returns whether no script sent the request, or a script of a page that this server delivered
-   * under a loopback name. Any other host name may belong to a stranger who points it at this
+   * under a loopback name. Any other host name may belong to an attacker who points it at this
    * machine.
    */
   private static boolean hasNoForeignOrigin(HeaderMap headers) {

@@ -16,7 +16,7 @@ import org.xnio.conduits.StreamSourceConduit;
 
 /**
  * Reads a chunked body from a connection. Undertow's own conduit closes the connection if the
- * framing is malformed, before the server can answer. Used by one thread at a time.
+ * framing is malformed, before the server can respond. Used by one thread at a time.
  */
 final class ChunkedConduit extends AbstractStreamSourceConduit<StreamSourceConduit> {
   private final HttpServerExchange exchange;

@@ -3,7 +3,7 @@ package io.raftkv.adapters.http.message;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Remedy;
 
-/** The remedies of problems, in the words of the HTTP API. */
+/** Words the remedy of a {@link Problem} for clients of the HTTP API. */
 public final class HttpRemedies {
   private HttpRemedies() {}
 

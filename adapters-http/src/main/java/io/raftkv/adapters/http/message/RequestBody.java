@@ -60,7 +60,7 @@ public final class RequestBody {
    *
    * @param length the length in bytes, {@link Framing#CHUNKED} or {@link Framing#UNKNOWN}
    * @param deadlineNanos the time by which the body must have arrived, by {@link System#nanoTime}
-   * @param guard runs steps, and answers with the faults that they throw
+   * @param guard runs steps, and responds with the errors that they throw
    */
   public RequestBody(
       HttpServerExchange exchange,

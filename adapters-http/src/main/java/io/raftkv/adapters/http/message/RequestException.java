@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** An error that becomes the response. It has no stack trace, since no code is at fault. */
+/** An error that becomes the HTTP response. It has no stack trace, since it is not a bug. */
 public final class RequestException extends RuntimeException {
   /** Client texts that messages may repeat. Other texts may be long or malformed Unicode. */
   public static final String PLAIN_WORD = "[A-Za-z0-9._-]{1,64}";
@@ -44,12 +44,12 @@ public final class RequestException extends RuntimeException {
     return new RequestException(400, code, message);
   }
 
-  /** Returns the same fault, but closing the connection: its next bytes cannot be understood. */
+  /** Returns the same error, but closing the connection: its next bytes cannot be understood. */
   RequestException closing() {
     return new RequestException(status, code, text(), true, numbers, retryAfter);
   }
 
-  /** Returns the same fault with a longer text. */
+  /** Returns the same error with a longer text. */
   public RequestException adding(String more) {
     return new RequestException(status, code, text() + more, closing, numbers, retryAfter);
   }
@@ -89,17 +89,17 @@ public final class RequestException extends RuntimeException {
         });
   }
 
-  /** Returns a fault of a node that cannot answer now. The client may send the request again. */
+  /** Returns an error of a node that cannot answer now. The client may send the request again. */
   public static RequestException unavailable(String code, String message) {
     return new RequestException(503, code, message);
   }
 
-  /** Returns the fault for a request that the store refused. */
+  /** Returns the error for a request that the store refused. */
   public static RequestException refused(Refusal why) {
     return of(Problems.of(why));
   }
 
-  /** Returns the fault for a problem, which all APIs describe alike. */
+  /** Returns the error for a problem, which all APIs describe alike. */
   public static RequestException of(Problem problem) {
     int status =
         switch (problem.kind()) {

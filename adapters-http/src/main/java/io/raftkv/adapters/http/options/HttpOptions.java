@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings and limits of the endpoint.
+ * Settings and limits of the HTTP endpoint.
  *
  * @param host the name or address to bind; empty for all of the machine's addresses
  * @param port the port, or 0 for any free port

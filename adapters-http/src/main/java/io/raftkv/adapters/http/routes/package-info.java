@@ -1,2 +1,2 @@
-/** The routes of the API. {@code AllRoutes} lists them; nothing else is visible outside. */
+/** The routes of the API. {@code AllRoutes} lists them; the packages below handle them. */
 package io.raftkv.adapters.http.routes;

@@ -28,9 +28,9 @@ import org.xnio.XnioWorker;
 import org.xnio.channels.AcceptingChannel;
 
 /**
- * The listening socket with its threads and limits. It is built as {@code Undertow.Builder} does
- * it, but each connection also gets a {@link BadRequestConduit}, a {@link VersionConduit} and a
- * {@link RequestStartConduit}, for which that builder has no option.
+ * The listening socket of the HTTP endpoint, with its threads and limits. It is built as {@code
+ * Undertow.Builder} does it, but each connection also gets a {@link BadRequestConduit}, a {@link
+ * VersionConduit} and a {@link RequestStartConduit}, for which that builder has no option.
  */
 public final class HttpListener {
   private static final Logger LOG = LogManager.getLogger(HttpListener.class);
@@ -204,12 +204,12 @@ public final class HttpListener {
         // 1.0.
         .set(UndertowOptions.ALWAYS_SET_KEEP_ALIVE, false)
         .set(UndertowOptions.DECODE_URL, false)
-        // Unescaped bytes above 0x7F and the like pass here: PercentDecoding judges them.
+        // Unescaped bytes above 0x7F and the like pass here: PercentDecoding checks them.
         .set(UndertowOptions.ALLOW_UNESCAPED_CHARACTERS_IN_URL, true)
         .set(UndertowOptions.MAX_HEADER_SIZE, headBytesMax(options))
         .set(UndertowOptions.MAX_HEADERS, HEADERS_MAX)
         .set(UndertowOptions.MAX_PARAMETERS, PARAMETERS_MAX)
-        // Undertow closes the connection without an answer at this limit. RequestBody has the real
+        // Undertow closes the connection without a response at this limit. RequestBody has the real
         // limits; this one is for requests that are answered earlier, such as those with a
         // malformed Host.
         .set(UndertowOptions.MAX_ENTITY_SIZE, RequestBody.DROPPED_BYTES_MAX)

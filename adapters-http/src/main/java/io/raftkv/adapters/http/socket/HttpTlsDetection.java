@@ -36,7 +36,7 @@ final class HttpTlsDetection {
    * Begins to wait for the first byte. Does not block.
    *
    * @param silenceMillis the time after which a connection without any byte is closed
-   * @param serve is told whether the client speaks TLS. The first byte can then be read again
+   * @param serve learns whether the client speaks TLS. The first byte can then be read again
    */
   static void begin(StreamConnection tcp, long silenceMillis, Consumer<Boolean> serve) {
     HttpTlsDetection detection = new HttpTlsDetection(tcp, silenceMillis, serve);

@@ -168,7 +168,7 @@ final class AccessAbuseTest extends LockedTestCase {
         "/keys/admin",
         "/keys/_auth"
       })
-  void keysCannotReachTheUserDirectory(String path) throws IOException {
+  void keysCannotReachTheAuthState(String path) throws IOException {
     assertError(404, "key_not_found", get(path, AS_ADMIN));
     assertEquals(201, put(path, "{\"role\":\"admin\"}", AS_ADMIN).status());
     assertEquals(1, json(get("/auth/users", AS_ADMIN)).size());

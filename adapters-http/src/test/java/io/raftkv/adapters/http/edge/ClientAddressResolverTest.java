@@ -184,7 +184,7 @@ final class ClientAddressResolverTest {
     "[::1]:8080, http://[::1]:8080, true",
     "localhost:8080, http://localhost:3000, false",
     "localhost:8080, null, false",
-    // A stranger may point any other name at this machine.
+    // An attacker may point any other name at this machine.
     "stranger.example:8080, http://stranger.example:8080, false",
     "localhost.stranger.example, http://localhost.stranger.example, false",
   })

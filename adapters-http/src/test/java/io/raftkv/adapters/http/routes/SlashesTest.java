@@ -92,7 +92,7 @@ final class SlashesTest extends LockedTestCase {
   }
 
   @Test
-  void scopesJudgeTheWholeKey() throws IOException {
+  void scopesApplyToTheWholeKey() throws IOException {
     user("ann", Role.WRITE, Scope.of(List.of(Key.of("app/a/"))));
     String ann = login("ann");
     assertEquals(201, put("/keys/app/a/1", "v", ann).status());

@@ -6,7 +6,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a method on a thread of its own after each signal. Signals that arrive during a run cause
- * only one further run. Safe for use by several threads.
+ * only one further run. Thread-safe.
  *
  * <p>This class replaces Ratis's class of the same name, with which the Raft log drops cached
  * segments. The log closes that object while holding the log's lock. Ratis's {@code close} then
@@ -59,7 +59,7 @@ public final class AwaitToRun implements AutoCloseable {
     try {
       method.run();
     } catch (RuntimeException fault) {
-      if (!closed) { // after closing, faults are expected
+      if (!closed) { // after closing, errors are expected
         LOG.error("{} failed", thread.getName(), fault);
       }
     }

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file operations of Ratis. Safe for use by several threads.
+ * The file operations of Ratis. Thread-safe.
  *
  * <p>This interface replaces Ratis's interface of the same name, which never syncs a folder. After
  * a power failure, a rename, a new file or a removal may then be undone. The node could lose a vote

@@ -13,8 +13,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * The clock by which the cluster's log goes. It is this node's clock, unless other members that
- * form a majority contradict it by more than clocks may differ. Safe for any thread.
+ * The clock that stamps the batches in a group's log. It is this node's clock, unless other members
+ * that form a majority contradict it by more than clocks may differ. Thread-safe.
  */
 public final class ClusterClock implements InstantSource {
   private static final Logger LOG = LogManager.getLogger(ClusterClock.class);

@@ -8,9 +8,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether the followers can call the leader. Raft needs only the leader's own
- * connections, but followers pass writes and reads on over theirs. Each node asks each other one
- * for a report every second. So a follower that answers but never asks cannot reach the leader.
+ * Detects a one-way partition, in which the followers cannot call the leader. Raft needs only the
+ * leader's own connections, but followers pass writes and reads on over theirs. Each node asks each
+ * other one for a report every second. So a follower that responds but sends no requests cannot
+ * reach the leader.
  *
  * <p>It counts checks instead of time, so that a pause of this process is not taken for silence.
  * One thread calls {@link #mustYield} every second; any thread may call the other methods.
@@ -49,7 +50,7 @@ public final class InboundReachability {
 
   /**
    * Checks the calls since the last check. Returns whether this node leads and is to hand over now.
-   * That takes a majority that cannot call it, since its successor does not get this node's vote.
+   * That takes a majority that cannot call it, since the next leader does not get this node's vote.
    *
    * @param info what the replica knows; null if there is none
    */

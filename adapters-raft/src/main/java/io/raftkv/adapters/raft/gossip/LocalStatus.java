@@ -16,7 +16,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.UUID;
 
-/** Writes the reports of this node about itself, for the other nodes. Safe for any thread. */
+/** Builds the {@link PeerStatus} reports that this node sends to the other nodes. Thread-safe. */
 public final class LocalStatus {
   private static final String DISK_STALLED = "disk_stalled";
 
@@ -74,7 +74,10 @@ public final class LocalStatus {
         network.condition());
   }
 
-  /** Returns the report of a node that has not opened its log yet, and says who it would be. */
+  /**
+   * Returns the report of a node that has not opened its log yet, with the identity that it would
+   * take.
+   */
   public PeerStatus writeBeforeStart(Member self) {
     return new PeerStatus(
         self.nodeId(),

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
-/** The last report of each other node, and the time when it came. Safe for any thread. */
+/** The last status report of each other node in a group, with its time of arrival. Thread-safe. */
 public final class PeerStatusTable {
   private final ConcurrentMap<String, Received> received = new ConcurrentHashMap<>();
   private final InboundReachability directions = new InboundReachability();

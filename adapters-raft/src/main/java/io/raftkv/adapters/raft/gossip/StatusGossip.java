@@ -32,10 +32,10 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges reports with the other nodes every second. A report tells who a node is, how far it is,
- * where clients reach it, and the hashes of its state. From the reports a node learns that it was
- * removed, that it has lost the data by which the others know it, or that its state has diverged.
- * Safe for any thread.
+ * Exchanges status reports with the other members of a group every second. A report holds a node's
+ * identity, its progress in the log, its addresses for clients, and the hashes of its state. From
+ * the reports a node learns that it was removed, that it has lost the data by which the others know
+ * it, or that its state has diverged. Thread-safe.
  */
 public final class StatusGossip {
 
@@ -57,10 +57,12 @@ public final class StatusGossip {
   private final DivergenceDetector comparison;
   private final RaftThreads threads;
 
-  /** The last objection that was logged for each node, so that it is not logged every second. */
+  /**
+   * The last rejection reason that was logged for each node, so that it is not logged every second.
+   */
   private final Map<String, String> objections = new ConcurrentHashMap<>();
 
-  /** The nodes that did not answer when they were last asked. */
+  /** The nodes that did not respond when they were last asked. */
   private final UnreachablePeers silence = new UnreachablePeers(System::nanoTime);
 
   /** The nodes that are about to become members. The leader must not take them for removed ones. */
@@ -150,7 +152,7 @@ public final class StatusGossip {
   }
 
   /**
-   * Processes the answer of a node.
+   * Processes the response of a node.
    *
    * @param acknowledged the last entry that the node had acknowledged before it was asked; if its
    *     log is shorter, it has lost its end
@@ -314,8 +316,8 @@ public final class StatusGossip {
   }
 
   /**
-   * Returns whether the node expects this one to have data, and is not one of the first members.
-   * Only the first members are asked when a cluster is created.
+   * Returns whether the node expects this one to have data, and is not one of the initial members.
+   * Only the initial members are asked when a cluster is created.
    */
   private boolean isExpectedByUnlisted(PeerStatus report) {
     return report.members().contains(identity.nodeId())
@@ -388,7 +390,7 @@ public final class StatusGossip {
     }
   }
 
-  /** Returns whether the objection says that the two nodes belong to different clusters. */
+  /** Returns whether the rejection reason says that the two nodes belong to different clusters. */
   public static boolean isOfOtherCluster(String objection) {
     return objection.startsWith(OTHER_CLUSTER);
   }

@@ -9,9 +9,8 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that do not answer, each with the time since when. One line in the log says that a node
- * is away, and one that it is back. A node that restarts is not worth the first one. Safe for any
- * thread.
+ * Tracks which peers do not respond, and since when. One line in the log says that a node is away,
+ * and one that it is back. A node that only restarts is not logged. Thread-safe.
  */
 final class UnreachablePeers {
   /** The silence after which a node is reported. A restart takes less. */
@@ -30,9 +29,9 @@ final class UnreachablePeers {
   }
 
   /**
-   * Notes that the node gave no answer. Returns whether that was logged, which happens once.
+   * Notes that the node gave no response. Returns whether that was logged, which happens once.
    *
-   * @param why the fault of the call; null if the answer made no sense
+   * @param why the error of the call; null if the response made no sense
    */
   boolean begin(String nodeId, @Nullable Throwable why) {
     long now = nanos.getAsLong();

@@ -8,8 +8,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the replica of a group while this node takes part in Raft. {@link ReplicaSupervisor} opens
- * and closes it. Safe for any thread.
+ * Holds this node's replica of a group, which is replaced at each restart of Ratis. {@link
+ * ReplicaSupervisor} opens and closes it. Thread-safe.
  */
 public final class CurrentReplica {
   /** The longest time that a healthy disk keeps the log busy. A slow or hanging one takes more. */

@@ -5,7 +5,7 @@ import io.raftkv.application.api.admin.Cluster.Election;
 import java.util.ArrayDeque;
 import java.util.List;
 
-/** The last hundred leaders that this node has seen since its start. Safe for any thread. */
+/** The last hundred leaders that this node has seen since its start. Thread-safe. */
 public final class ElectionHistory {
   private static final int KEPT = 100;
 

@@ -11,8 +11,8 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a process that may open no more files from a broken disk. A shortage of files passes, and
- * damages nothing on the disk.
+ * Distinguishes a process that has run out of file descriptors from a broken disk. A shortage of
+ * files passes, and damages nothing on the disk.
  */
 public final class FdExhaustion {
   private static final Logger LOG = LogManager.getLogger(FdExhaustion.class);
@@ -24,14 +24,14 @@ public final class FdExhaustion {
 
   private FdExhaustion() {}
 
-  /** Returns whether the fault came from a shortage of files. */
+  /** Returns whether the error came from a shortage of files. */
   public static boolean explains(@Nullable Throwable fault) {
     for (Throwable cause = fault; cause != null; cause = cause.getCause()) {
       if (String.valueOf(cause.getMessage()).contains(EMFILE)) {
         return true;
       }
     }
-    return isNow(); // the fault may be worded otherwise, or in another language
+    return isNow(); // the error may be worded otherwise, or in another language
   }
 
   /** Returns whether too few files are left for a replica. Opens that many for a moment. */

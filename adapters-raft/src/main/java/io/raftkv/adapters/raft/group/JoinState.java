@@ -4,7 +4,7 @@ import io.raftkv.adapters.raft.options.StartMode;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Knows how this node gets into its cluster while it has no data. Safe for any thread. */
+/** The state of a node without data while it bootstraps or joins a cluster. Thread-safe. */
 public final class JoinState {
   private final StartMode configured;
   private volatile StartMode mode;
@@ -17,7 +17,7 @@ public final class JoinState {
     mode = configured;
   }
 
-  /** Returns the way that the settings name. */
+  /** Returns the start mode that the settings name. */
   public StartMode configured() {
     return configured;
   }

@@ -6,7 +6,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Knows what keeps this node from serving a group, if anything does. Safe for any thread. */
+/** Records why this node cannot serve a group, if it cannot. Thread-safe. */
 public final class ServingState {
   private static final Logger LOG = LogManager.getLogger(ServingState.class);
 

@@ -17,13 +17,13 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates a cluster together with the other first members, or lets the node join an existing one.
- * It is for nodes whose settings name both the first members and a member to join, so that the
- * settings never have to change.
+ * Bootstraps a cluster together with the other initial members, or lets the node join an existing
+ * one. It is for nodes whose settings name both the initial members and a member to join, so that
+ * the settings never have to change.
  *
- * <p>The cluster is created once all first members answer, by those that hold the same data. A node
- * without data waits to be admitted if another one has data or already belongs to a cluster. So no
- * empty cluster appears beside existing data.
+ * <p>The cluster is created once all initial members answer, by those that hold the same data. A
+ * node without data waits to be admitted if another one has data or already belongs to a cluster.
+ * So no empty cluster appears beside existing data.
  */
 public final class ClusterBootstrap {
   private static final Logger LOG = LogManager.getLogger(ClusterBootstrap.class);
@@ -62,12 +62,12 @@ public final class ClusterBootstrap {
   }
 
   /**
-   * Creates the cluster with the other first members, or lets the node wait to be admitted. A node
-   * without data may decide that later, in the background. A node with data blocks until all others
-   * answer.
+   * Creates the cluster with the other initial members, or lets the node wait to be admitted. A
+   * node without data may decide that later, in the background. A node with data blocks until all
+   * others answer.
    *
    * @param self the identity of this node if it creates the cluster
-   * @param members the addresses of the first members, by name
+   * @param members the addresses of the initial members, by name
    * @return why the node can do neither, or null
    * @throws IOException if the disk fails
    */
@@ -94,7 +94,9 @@ public final class ClusterBootstrap {
     }
   }
 
-  /** Asks the other members once and acts on their answers. Returns false if it must ask again. */
+  /**
+   * Asks the other members once and acts on their responses. Returns false if it must ask again.
+   */
   private boolean tryOnce(Member self, Map<String, String> members) throws IOException {
     PeerProbe.Result others = census.askWhenReady(self, members);
     for (Map.Entry<String, PeerProbe.Response> other : others.answers().entrySet()) {
@@ -145,7 +147,7 @@ public final class ClusterBootstrap {
 
   /**
    * Returns whether the member that expects this node belongs to the cluster that is being created:
-   * another first member already lists both.
+   * another initial member already lists both.
    */
   private static boolean isInThisCluster(String expecting, Member self, PeerProbe.Result others) {
     return others.answers().values().stream()
@@ -154,8 +156,8 @@ public final class ClusterBootstrap {
   }
 
   /**
-   * Returns how long to wait for reports of members that joined after the first ones. Only the
-   * first members are asked.
+   * Returns how long to wait for reports of members that joined after the initial ones. Only the
+   * initial members are asked.
    */
   private static Duration listeningTime(Map<String, String> members) {
     return members.values().stream().allMatch(ClusterBootstrap::isLiteral)

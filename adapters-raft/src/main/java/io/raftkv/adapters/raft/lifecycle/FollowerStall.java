@@ -3,9 +3,8 @@ package io.raftkv.adapters.raft.lifecycle;
 import java.time.Duration;
 
 /**
- * A measurement of how long a follower has applied nothing although its leader goes on. The time
- * before its replica was opened does not count: to read a large snapshot may take minutes.
- * Thread-safe.
+ * Detects a follower that applies nothing although its leader commits more. The time before its
+ * replica was opened does not count: to read a large snapshot may take minutes. Thread-safe.
  */
 final class FollowerStall {
   /** The longest time that a follower may stand still. */

@@ -32,20 +32,19 @@ public final class PeerProbe {
   }
 
   /**
-   * The answer of one member.
+   * The response of one member.
    *
    * @param objection why the member does not accept this node; empty if it does
    */
   record Response(PeerStatus report, String objection) {}
 
   /**
-   * The answers of all members.
+   * The responses of all members.
    *
-   * @param answers the answers by the names of the members
+   * @param answers the responses by the names of the members
    * @param silent the members that did not answer
    */
   record Result(Map<String, Response> answers, List<String> silent) {
-    /** Keeps its own copies. */
     Result {
       answers = Map.copyOf(answers);
       silent = List.copyOf(silent);

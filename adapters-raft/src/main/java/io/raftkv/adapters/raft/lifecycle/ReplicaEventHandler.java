@@ -30,7 +30,10 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Acts on the events of this node's replica. */
+/**
+ * Handles the events of this node's replica: new leaders, applied entries, log failures and
+ * snapshots to fetch.
+ */
 public final class ReplicaEventHandler implements ReplicaEvents {
   private static final Logger LOG = LogManager.getLogger(ReplicaEventHandler.class);
 

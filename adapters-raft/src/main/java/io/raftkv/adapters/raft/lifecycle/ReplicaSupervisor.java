@@ -33,10 +33,10 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the replica and watches over it. The keeper closes the replica while the disk is full, or
- * while the process can open no more files. It restarts the replica from its files if it has closed
- * itself, or stands still while its leader goes on. The state in memory stays, and no entry is
- * applied twice.
+ * Opens this node's replica of a group, and supervises it. The supervisor closes the replica while
+ * the disk is full, or while the process can open no more files. It restarts the replica from its
+ * files if it has closed itself, or stands still while its leader goes on. The state in memory
+ * stays, and no entry is applied twice.
  */
 public final class ReplicaSupervisor {
   private static final Logger LOG = LogManager.getLogger(ReplicaSupervisor.class);
@@ -107,7 +107,7 @@ public final class ReplicaSupervisor {
     if (with == null) {
       throw new IllegalStateException("not prepared");
     }
-    PrivateFolder.create(options.raftFolder()); // Ratis creates it later than the watch needs it
+    PrivateFolder.create(options.raftFolder()); // Ratis creates it later than the check needs it
     Replica replica =
         Replica.open(
             new ReplicaOptions(
@@ -130,10 +130,10 @@ public final class ReplicaSupervisor {
   }
 
   /**
-   * Stores the identity of the node and creates its log. The watch has to wait for that, since it
-   * would restart a replica without a log.
+   * Stores the identity of the node and creates its log. The periodic check has to wait for that,
+   * since it would restart a replica without a log.
    *
-   * @param members the first members of a new cluster; empty if the node joins an existing one
+   * @param members the initial members of a new cluster; empty if the node joins an existing one
    * @return false if the node has become a member in another way meanwhile, and nothing was done
    * @throws IOException if the disk fails, or the node takes no part in Raft now
    */
@@ -246,7 +246,7 @@ public final class ReplicaSupervisor {
       return; // it was opened meanwhile
     }
     if (System.nanoTime() - openedNanos < RESTART_INTERVAL.toNanos()) {
-      return; // it may have been removed: the others will tell
+      return; // it may have been removed: the others will report that
     }
     reopen("it has closed itself");
   }

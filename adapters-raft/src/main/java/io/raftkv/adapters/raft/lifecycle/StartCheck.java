@@ -27,8 +27,9 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides at a start what this node does, from its folders and its settings. It refuses a start,
- * with the reason, if they do not fit together. Nothing is ever created over existing data.
+ * Decides from a node's folders and settings whether its replica resumes, bootstraps a cluster or
+ * waits to join. It refuses a start, with the reason, if they do not fit together. Nothing is ever
+ * created over existing data.
  */
 final class StartCheck {
   private static final Logger LOG = LogManager.getLogger(StartCheck.class);
@@ -57,7 +58,8 @@ final class StartCheck {
      * @param end the last entry that the node has, in its log or in a snapshot
      * @param required the last entry that this node has acknowledged, if its log has lost its end;
      *     {@link LogPosition#NONE} if nothing is missing
-     * @param members the first members of the cluster if the log does not name them yet; else empty
+     * @param members the initial members of the cluster if the log does not name them yet; else
+     *     empty
      */
     record Resume(
         Member member,
@@ -66,7 +68,6 @@ final class StartCheck {
         LogPosition required,
         Map<String, String> members)
         implements Decision {
-      /** Keeps its own copy of the map. */
       public Resume {
         members = Map.copyOf(members);
       }
@@ -74,7 +75,6 @@ final class StartCheck {
 
     /** The node creates a log with these members, and takes this identity. */
     record Create(Member member, Map<String, String> members) implements Decision {
-      /** Keeps its own copy of the map. */
       public Create {
         members = Map.copyOf(members);
       }

@@ -2,7 +2,7 @@ package io.raftkv.adapters.raft.link;
 
 import javax.net.ssl.SSLEngine;
 
-/** Makes the encryption of connections between nodes. Safe for any thread. */
+/** Creates the TLS engines for connections between nodes. Thread-safe. */
 public interface ConnectionSecurity {
   /** Returns the engine for a connection to this node, which checks the node's certificate. */
   SSLEngine toNode(String host, int port);

@@ -9,23 +9,23 @@ public final class Frame {
   static final int PAYLOAD_BYTES_MAX = 64 << 20;
 
   /**
-   * The id of a question whose answer has many parts. It is the only question of its connection.
+   * The id of a request whose response has many parts. It is the only request of its connection.
    */
   static final long LONG_ANSWER = -1;
 
   /** The first frame of the node that listens. */
   static final byte HELLO = 0;
 
-  /** The kind of an answer. */
+  /** The kind of a response. */
   static final byte ANSWER = 1;
 
-  /** The kind of a frame that says as text why there is no answer. */
+  /** The kind of a frame that says as text why there is no response. */
   static final byte FAULT = 2;
 
-  /** The kind of a question whether the connection works. */
+  /** The kind of a request that tests the connection. */
   static final byte PING = 3;
 
-  /** The kind of a part of a long answer. An empty part ends the answer. */
+  /** The kind of a part of a long response. An empty part ends the response. */
   static final byte PART = 4;
 
   /** The lowest kind that the user of the connection may define. */
@@ -46,7 +46,7 @@ public final class Frame {
     return kind;
   }
 
-  /** Returns the number of the question, which its answer repeats. */
+  /** Returns the number of the request, which its response repeats. */
   long id() {
     return id;
   }

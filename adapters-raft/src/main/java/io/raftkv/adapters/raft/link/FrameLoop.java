@@ -8,9 +8,9 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the frames of one connection, and handles each on the thread that has read it. If that
+ * Reads the frames of one peer connection, and handles each on the thread that has read it. If that
  * takes long, for example because the disk hangs, another thread reads on. So a node with a hanging
- * disk still answers questions that need no disk.
+ * disk still answers requests that need no disk.
  */
 final class FrameLoop {
   private static final Logger LOG = LogManager.getLogger(FrameLoop.class);

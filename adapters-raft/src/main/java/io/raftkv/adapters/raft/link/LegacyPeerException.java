@@ -2,7 +2,7 @@ package io.raftkv.adapters.raft.link;
 
 import java.io.IOException;
 
-/** Thrown if the other node does not know these connections, because its version is older. */
+/** Thrown if the other node does not know the framed protocol, because its version is older. */
 public final class LegacyPeerException extends IOException {
   private static final long serialVersionUID = 1;
 

@@ -19,8 +19,8 @@ import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A socket whose reads wait and whose writes never do. One thread reads, and also sends what the
- * socket did not take at once. Any thread may write.
+ * The socket of a peer connection: reads block, and writes never do. One thread reads, and also
+ * sends what the socket did not take at once. Any thread may write.
  */
 final class NonBlockingSocket implements Closeable {
   private static final int BUFFER_BYTES = 64 * 1024;
@@ -85,7 +85,10 @@ final class NonBlockingSocket implements Closeable {
     return new Frame(kind, id, payload(length));
   }
 
-  /** Reads the payload. Its array grows with the bytes that have come, not with their promise. */
+  /**
+   * Reads the payload. Its array grows with the bytes that have come, not with the announced
+   * length.
+   */
   private byte[] payload(int length) throws IOException {
     byte[] payload = new byte[Math.min(length, BUFFER_BYTES)];
     int count = 0;

@@ -3,7 +3,7 @@ package io.raftkv.adapters.raft.link;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The content of a frame to send, which is written without a copy before. */
+/** The content of a frame to send, which is written directly into the socket's buffer. */
 public interface Payload {
   /** A payload without bytes. */
   Payload NONE = of(new byte[0]);

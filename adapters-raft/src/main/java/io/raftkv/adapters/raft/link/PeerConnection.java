@@ -23,8 +23,8 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The questions of this node to one other node, over one connection. It is opened when it is first
- * needed, and again after a failure. Safe for any thread.
+ * A connection over which this node sends requests to one other node. It is opened when it is first
+ * needed, and again after a failure. Thread-safe.
  */
 public final class PeerConnection implements AutoCloseable {
   private static final Logger LOG = LogManager.getLogger(PeerConnection.class);
@@ -53,7 +53,7 @@ public final class PeerConnection implements AutoCloseable {
   private boolean closed; // guarded by this
 
   /**
-   * Creates a link that is not connected yet.
+   * Creates a connection that is not open yet.
    *
    * @param address the other node's {@code host:port}
    * @param security the encryption; null for none
@@ -70,10 +70,10 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   /**
-   * Sends a question. Never waits for the network.
+   * Sends a request. Never waits for the network.
    *
-   * @param deadline the time in which the answer must come
-   * @return the answer, on the thread that has read it. It fails with {@link
+   * @param deadline the time in which the response must come
+   * @return the response, on the thread that has read it. It fails with {@link
    *     PeerConnectionException}, or with {@link LegacyPeerException} if the other node does not
    *     know this protocol
    */
@@ -85,10 +85,10 @@ public final class PeerConnection implements AutoCloseable {
   }
 
   /**
-   * Sends a question that may take any time, as {@link #ask(byte, Payload, Duration)} does.
+   * Sends a request that may take any time, as {@link #ask(byte, Payload, Duration)} does.
    *
-   * @param answered gets the answer or the fault. It is called by the thread that has read the
-   *     answer, however soon that comes; only if there is no connection, by the caller
+   * @param answered gets the response or the error. It is called by the thread that has read the
+   *     response, however soon that comes; only if there is no connection, by the caller
    */
   public void ask(byte kind, Payload question, BiConsumer<byte[], Throwable> answered) {
     PendingRequest asked =
@@ -126,7 +126,7 @@ public final class PeerConnection implements AutoCloseable {
     return present;
   }
 
-  /** Opens a connection of its own for an answer of many parts. Blocks. */
+  /** Opens a connection of its own for a response of many parts. Blocks. */
   NonBlockingSocket dial() throws IOException {
     if (security == null) {
       return dial(null);
@@ -222,7 +222,7 @@ public final class PeerConnection implements AutoCloseable {
     }
   }
 
-  /** Ends the connection. Open questions fail. */
+  /** Ends the connection. Open requests fail. */
   @Override
   public void close() {
     threads.remove(upkeep);
@@ -235,7 +235,7 @@ public final class PeerConnection implements AutoCloseable {
     }
   }
 
-  /** A question without an answer yet. */
+  /** A request without a response yet. */
   private record PendingRequest(
       long id, byte kind, Payload payload, long until, CompletableFuture<byte[]> answer) {
     PendingRequest(long id, byte kind, Payload payload, long until) {
@@ -279,7 +279,7 @@ public final class PeerConnection implements AutoCloseable {
         ended(e);
       } catch (RuntimeException fault) {
         close();
-        ended(new IOException(fault)); // else its questions would wait for ever
+        ended(new IOException(fault)); // else its requests would wait for ever
       }
     }
 
@@ -303,7 +303,7 @@ public final class PeerConnection implements AutoCloseable {
       try {
         connected.send(question.kind(), question.id(), question.payload());
       } catch (IOException e) {
-        close(); // the reading thread fails the question
+        close(); // the reading thread fails the request
       }
       if (end != null) {
         fail(question, end);

@@ -2,7 +2,7 @@ package io.raftkv.adapters.raft.link;
 
 import java.io.IOException;
 
-/** Thrown if a question gets no answer. */
+/** Thrown if a request over a {@link PeerConnection} gets no response. */
 public final class PeerConnectionException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -11,14 +11,14 @@ public final class PeerConnectionException extends IOException {
   /**
    * Creates an exception with the reason.
    *
-   * @param sent whether the other node may have received the question
+   * @param sent whether the other node may have received the request
    */
   PeerConnectionException(String why, boolean sent, Throwable cause) {
     super(why, cause);
     this.sent = sent;
   }
 
-  /** Returns whether the other node may have received the question. */
+  /** Returns whether the other node may have received the request. */
   public boolean wasSent() {
     return sent;
   }

@@ -20,7 +20,7 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The port at which other nodes open their {@linkplain PeerConnection links}. Safe for any thread.
+ * Accepts the {@linkplain PeerConnection connections} of other nodes on the peer port. Thread-safe.
  */
 public final class PeerListener implements AutoCloseable {
   private static final Logger LOG = LogManager.getLogger(PeerListener.class);
@@ -48,9 +48,9 @@ public final class PeerListener implements AutoCloseable {
   private final LegacyHandler olderNodes;
   private final Set<AutoCloseable> open = ConcurrentHashMap.newKeySet();
 
-  /** Answers the questions of other nodes. */
+  /** Handles the requests of other nodes. */
   public interface Service {
-    /** Answers a question, now or later. If the handling blocks, later questions wait a moment. */
+    /** Handles a request, now or later. If the handling blocks, later requests wait a moment. */
     void answer(Frame question, ResponseSink answers) throws IOException;
   }
 

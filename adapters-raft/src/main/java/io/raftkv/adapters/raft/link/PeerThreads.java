@@ -7,8 +7,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads of the connections: one reads each connection, and one looks after all of them. Safe
- * for any thread.
+ * The threads of the peer connections: one reads each connection, and one runs the periodic checks
+ * of all. Thread-safe.
  */
 public final class PeerThreads implements AutoCloseable {
   private static final long PERIOD_MILLIS = 100;
@@ -18,7 +18,6 @@ public final class PeerThreads implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           task -> Thread.ofPlatform().name("raftkv-peer-timer").daemon().unstarted(task));
 
-  /** Creates the threads. */
   public PeerThreads() {
     var _ =
         timer.scheduleWithFixedDelay(

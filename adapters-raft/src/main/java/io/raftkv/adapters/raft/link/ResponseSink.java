@@ -7,12 +7,12 @@ import java.util.Arrays;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
-/** Takes the answer to one question. Safe for any thread. */
+/** Sends the response to one request of a peer. Thread-safe. */
 public final class ResponseSink {
   private static final Logger LOG = LogManager.getLogger(ResponseSink.class);
   private static final int PART_BYTES = 64 * 1024;
 
-  /** The longest time in which the other node may take nothing of a long answer. */
+  /** The longest time in which the other node may take nothing of a long response. */
   private static final long STUCK_MILLIS = 30_000;
 
   private final NonBlockingSocket wire;
@@ -23,12 +23,11 @@ public final class ResponseSink {
     this.id = id;
   }
 
-  /** Sends the answer. */
   public void answer(Payload answer) {
     send(Frame.ANSWER, answer);
   }
 
-  /** Says why there is no answer. */
+  /** Says why there is no response. */
   public void refuse(String why) {
     send(Frame.FAULT, Payload.of(why.getBytes(StandardCharsets.UTF_8)));
   }
@@ -42,8 +41,8 @@ public final class ResponseSink {
   }
 
   /**
-   * Sends an answer of many parts, as fast as the other node takes them. Blocks until the end, and
-   * keeps the connection from all other use meanwhile. Called by the thread that got the question.
+   * Sends a response of many parts, as fast as the other node takes them. Blocks until the end, and
+   * keeps the connection from all other use meanwhile. Called by the thread that got the request.
    */
   public void answer(InputStream in) throws IOException {
     byte[] part = new byte[PART_BYTES];

@@ -6,8 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /**
- * An answer of many parts, read as they arrive over a connection of its own. Closing the stream
- * early ends the connection, so that the other node stops sending. For one thread.
+ * A peer's response of many parts, such as a snapshot, read as they arrive over a connection of its
+ * own. Closing the stream early ends the connection, so that the other node stops sending. For one
+ * thread.
  */
 public final class ResponseStream extends InputStream {
   private final String address;
@@ -24,7 +25,7 @@ public final class ResponseStream extends InputStream {
   }
 
   /**
-   * Sends the question over a new connection. Blocks until the connection is open.
+   * Sends the request over a new connection. Blocks until the connection is open.
    *
    * @param silence the longest wait for a part
    */

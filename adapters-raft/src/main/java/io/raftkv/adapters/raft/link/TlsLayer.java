@@ -12,13 +12,13 @@ import javax.net.ssl.SSLEngineResult.Status;
 
 /**
  * The encryption of one {@link NonBlockingSocket}. One thread reads, and any thread writes while it
- * holds the wire's lock. The engine allows both at once.
+ * holds the socket's lock. The engine allows both at once.
  */
 final class TlsLayer {
   private final SSLEngine engine;
   private final ByteBuffer sealedIn; // ready to be read; confined to the reading thread
   private final ByteBuffer plainIn; // ready to be read; confined to the reading thread
-  private final ByteBuffer sealedOut; // guarded by the wire's lock
+  private final ByteBuffer sealedOut; // guarded by the socket's lock
 
   /** Creates the layer of an engine that knows its role, and has sent its hello at most. */
   TlsLayer(SSLEngine engine) {
@@ -110,7 +110,7 @@ final class TlsLayer {
     return count;
   }
 
-  /** Encrypts and sends the bytes. The caller holds the wire's lock. */
+  /** Encrypts and sends the bytes. The caller holds the socket's lock. */
   void write(NonBlockingSocket wire, ByteBuffer bytes) throws IOException {
     do {
       SSLEngineResult result = engine.wrap(bytes, sealedOut.clear());

@@ -1,6 +1,6 @@
 /**
- * The connections between nodes: frames on a socket, written by the thread that has them and
- * handled where they arrive.
+ * The framed protocol between nodes, over TCP or TLS. The sender's own thread writes a frame, and
+ * the thread that reads a frame also handles it.
  *
  * <pre>
  * connection := "RKVLINK1" (from the node that connects)  TLS, if it is configured
@@ -11,6 +11,6 @@
  * <p>A node that also allows plain connections calls with TLS first, and again without if that is
  * refused. Its port takes a caller for one without TLS if nothing follows the first eight bytes.
  *
- * <p>An answer has the id of its question. All numbers are big-endian.
+ * <p>A response has the id of its request. All numbers are big-endian.
  */
 package io.raftkv.adapters.raft.link;

@@ -34,7 +34,6 @@ public record LogPosition(long term, long index) implements Comparable<LogPositi
     return isBefore(other) ? other : this;
   }
 
-  /** Returns the position in words. */
   @Override
   public String toString() {
     return "entry " + index + " of term " + term;

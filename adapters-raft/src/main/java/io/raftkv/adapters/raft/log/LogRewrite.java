@@ -41,7 +41,9 @@ public final class LogRewrite {
     this.cipher = cipher;
   }
 
-  /** Returns a line for each damaged segment, which stays as it is for the start to judge. */
+  /**
+   * Returns a line for each damaged segment, which stays as it is for the check at the next start.
+   */
   public List<String> run() throws IOException, UnreadableBytesException {
     List<String> damage = new ArrayList<>();
     try (Closeable _ = lock()) {
@@ -109,7 +111,7 @@ public final class LogRewrite {
     return StoredEntries.with(entry, cipher.encrypt(cipher.decrypt(StoredEntries.batchOf(entry))));
   }
 
-  /** Writes the new file. A torn end is copied, so that the start judges it as it always does. */
+  /** Writes the new file. A torn end is copied, so that the start checks it as it always does. */
   private void write(List<LogEntryProto> entries, LogScan.Result.@Nullable Torn torn)
       throws IOException {
     try (FileChannel file =

@@ -41,7 +41,6 @@ public final class LogScan {
   /** Receives the entries in their order. */
   @FunctionalInterface
   interface Visitor {
-    /** Receives the next entry. */
     void entry(LogEntryProto entry);
   }
 

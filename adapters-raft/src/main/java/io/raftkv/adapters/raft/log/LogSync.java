@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The sync of the log before Ratis opens it. A process that was killed may have written entries
+ * Syncs the Raft log before Ratis opens it. A process that was killed may have written entries
  * without syncing them. Ratis takes all that it reads for flushed, and would confirm such entries.
  */
 public final class LogSync {

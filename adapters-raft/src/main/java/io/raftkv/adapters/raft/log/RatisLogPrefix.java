@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The batches in Ratis's log, while no server uses the log.
+ * Reads earlier batches from Ratis's log, to rebuild a state while no server uses the log.
  *
  * <p>A log can have entries that the cluster has replaced. If it has the last of the wanted
  * entries, of the same term, then Raft guarantees that all entries before are right, too. The
@@ -47,7 +47,6 @@ public final class RatisLogPrefix implements LogPrefix {
           }
         };
     var _ =
-        new BatchReader(codec, cipher, first - 1, wanted)
-            .read(folder); // a later check judges the log
+        new BatchReader(codec, cipher, first - 1, wanted).read(folder); // the log is checked later
   }
 }

@@ -11,7 +11,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 /**
  * Converts entries between the form that nodes send and the form that this node stores. Ratis only
  * ever sees the stored form, so all that it writes is encrypted. Nodes need not share a key, and
- * can switch encryption one after the other. Safe for any thread.
+ * can switch encryption one after the other. Thread-safe.
  */
 public final class StoredEntries {
   private final BatchCipher cipher;

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * Restricts the votes of a node whose log has lost its end, so that no leader is elected that lacks
  * entries which the node had acknowledged. The node votes only for a candidate whose log reaches
  * the lost end, as it would if it still had all entries. It does not stand for election itself.
- * Safe for any thread.
+ * Thread-safe.
  */
 public final class VoteLimit {
   private volatile LogPosition required = LogPosition.NONE;

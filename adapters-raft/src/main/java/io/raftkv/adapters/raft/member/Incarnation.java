@@ -8,13 +8,13 @@ import java.util.UUID;
  *
  * @param id drawn with the data folder
  * @param admitted the log entry that named the members when a leader admitted this incarnation; -1
- *     for a first member of the cluster. Of two incarnations of one node, the one with the later
+ *     for an initial member of the cluster. Of two incarnations of one node, the one with the later
  *     entry counts.
  */
 public record Incarnation(UUID id, long admitted) {
   private static final char AT = '@';
 
-  /** Creates the incarnation of a first member, which no leader had to admit. */
+  /** Creates the incarnation of an initial member, which no leader had to admit. */
   public static Incarnation initial(UUID id) {
     return new Incarnation(id, -1);
   }

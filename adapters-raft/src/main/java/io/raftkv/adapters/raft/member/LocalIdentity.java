@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The identity of this node in one group: its name and address, and what its data folder says about
- * its membership. Safe for any thread.
+ * its membership. Thread-safe.
  */
 public final class LocalIdentity {
   private final String nodeId;
@@ -43,7 +43,6 @@ public final class LocalIdentity {
     return first == null;
   }
 
-  /** Returns the name of the node. */
   public String nodeId() {
     return nodeId;
   }

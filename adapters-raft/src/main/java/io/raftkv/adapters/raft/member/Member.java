@@ -29,7 +29,6 @@ public record Member(
    */
   public record Peer(Incarnation incarnation, int format) {}
 
-  /** Keeps its own copy of the map. */
   public Member {
     peers = Map.copyOf(peers);
   }

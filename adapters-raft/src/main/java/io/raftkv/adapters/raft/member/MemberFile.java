@@ -45,7 +45,6 @@ public final class MemberFile {
     this.file = file;
   }
 
-  /** Returns the path of the file. */
   public Path path() {
     return file;
   }

@@ -1,7 +1,7 @@
 package io.raftkv.adapters.raft.member;
 
 /**
- * The program that a node runs.
+ * The version of RaftKV that a node runs.
  *
  * @param version the version for people, such as {@code 1.0.0}
  * @param format the newest batch format that the node can apply

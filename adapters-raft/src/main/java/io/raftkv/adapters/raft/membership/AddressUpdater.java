@@ -16,7 +16,7 @@ import org.apache.logging.log4j.Logger;
 /**
  * Finds members that were restarted with another address, and has the leader update it. Such a
  * member reaches the others, and its reports name its address, but the others cannot reach it. If
- * the leader itself has moved, its followers notice that. Safe for any thread.
+ * the leader itself has moved, its followers notice that. Thread-safe.
  */
 public final class AddressUpdater {
   private static final Logger LOG = LogManager.getLogger(AddressUpdater.class);

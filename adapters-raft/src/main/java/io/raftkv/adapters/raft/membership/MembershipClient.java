@@ -25,7 +25,8 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has the leader change the members or the leadership, whichever node that is. Safe for any thread.
+ * Sends changes of the members or of the leadership to the current leader, which may be this node.
+ * Thread-safe.
  */
 public final class MembershipClient {
   private static final Logger LOG = LogManager.getLogger(MembershipClient.class);

@@ -29,7 +29,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster as its operators see it. Each change is sent to the leader. */
+/**
+ * Lists and changes the members and the leader of a Raft group, for operators. Each change is sent
+ * to the leader.
+ */
 public final class RaftClusterAdmin implements Cluster {
   private final PeerNetwork network;
   private final LocalIdentity identity;
@@ -177,7 +180,8 @@ public final class RaftClusterAdmin implements Cluster {
   /**
    * Returns the members in their order.
    *
-   * @param answered the answer of each member; null if it gave none, so that its last report counts
+   * @param answered the response of each member; null if it gave none, so that its last report
+   *     counts
    */
   private List<Member> toMembers(Members members, List<@Nullable PeerStatus> answered) {
     long committed = 0;

@@ -8,9 +8,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The choice of the node that takes over from a leader. A process that has just started executes
- * its code slowly, because the JVM has not compiled it yet. So the node that has run for longest is
- * preferred, as long as its log is nearly complete.
+ * Chooses the member to which a leader transfers its leadership. A process that has just started
+ * executes its code slowly, because the JVM has not compiled it yet. So the node that has run for
+ * longest is preferred, as long as its log is nearly complete.
  */
 final class TransferTarget {
   /** The time after which the JVM has compiled what a leader needs most. */

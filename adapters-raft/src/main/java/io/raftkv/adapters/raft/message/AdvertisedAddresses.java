@@ -12,7 +12,6 @@ public record AdvertisedAddresses(String http, String grpc, Map<String, String> 
   /** The addresses of a node that does not listen yet. */
   public static final AdvertisedAddresses NONE = new AdvertisedAddresses("", "");
 
-  /** Keeps its own copy of the map. */
   public AdvertisedAddresses {
     others = Map.copyOf(others);
   }

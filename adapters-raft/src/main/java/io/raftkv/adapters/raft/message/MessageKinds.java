@@ -11,7 +11,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
-/** The kinds of questions between nodes, and the form of their payloads. */
+/** The kinds of request frames between nodes, and the encoding of their payloads. */
 public final class MessageKinds {
   /** A {@link PeerMessage} after the name of its group (its length u8, and UTF-8). */
   public static final byte MESSAGE = Frame.FIRST_FREE;

@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The messages between nodes. A message is encoded as a version byte, a tag, and its fields in
- * their order. Text is a length u32 and UTF-8; a list is a count u32 and its elements; a UUID is 16
- * bytes. A reader allocates no more than the remaining bytes justify.
+ * RaftKV's own messages between nodes, as opposed to those of Raft. A message is encoded as a
+ * version byte, a tag, and its fields in their order. Text is a length u32 and UTF-8; a list is a
+ * count u32 and its elements; a UUID is 16 bytes. A reader allocates no more than the remaining
+ * bytes justify.
  *
  * <p>Nodes of two versions understand each other during an upgrade. A report has a length u32
  * before it, and a reader skips the fields that a later version has added at its end. A new kind of
@@ -31,7 +32,6 @@ public sealed interface PeerMessage {
    * @param traces the traces of the requests in the batch, for the leader's log
    */
   record Forward(UUID clusterId, List<RequestTrace> traces, Bytes batch) implements LogMessage {
-    /** Keeps its own copy of the list. */
     public Forward {
       traces = List.copyOf(traces);
     }
@@ -50,7 +50,7 @@ public sealed interface PeerMessage {
   record NotLeader() implements LogMessage {}
 
   /**
-   * Asks the leader for an index that covers all writes acknowledged before this question.
+   * Asks the leader for an index that covers all writes acknowledged before this request.
    *
    * @param term the sender's term; if it is the leader's term, the sender has seen no later one
    * @param appliedIndex the last entry that the sender has applied; if later ones are needed, the
@@ -73,20 +73,22 @@ public sealed interface PeerMessage {
 
   /** Says how long the leases still live, as {@link LeaseRenewer.Response.Remaining} does. */
   record LeasesRemain(List<Long> millis) implements LogMessage {
-    /** Keeps its own copy of the list. */
     public LeasesRemain {
       millis = List.copyOf(millis);
     }
   }
 
-  /** Says that the callers must be judged again, by a newer directory. Nothing was renewed. */
+  /**
+   * Says that the callers must be authorized again, against a newer auth state. Nothing was
+   * renewed.
+   */
   record AccessChanged() implements LogMessage {}
 
   /** Reports on the sender, and asks for the receiver's report. */
   record Report(PeerStatus report) implements NodeMessage {}
 
   /**
-   * Answers with the receiver's report.
+   * Responds with the receiver's report.
    *
    * @param objection why the receiver does not accept the sender as the node that it claims to be;
    *     empty if it does
@@ -127,7 +129,7 @@ public sealed interface PeerMessage {
   /** Tells a node that it is no longer a member. */
   record Leave(UUID clusterId, String nodeId) implements NodeMessage {}
 
-  /** Confirms a message that needs no answer. */
+  /** Confirms a message that needs no response. */
   record Ack() implements NodeMessage {}
 
   /**
@@ -137,10 +139,10 @@ public sealed interface PeerMessage {
    */
   record FetchSnapshot(UUID clusterId, long leastIndex) implements NodeMessage {}
 
-  /** Asks about a shard that only other nodes have. The question is encoded. */
+  /** Carries an encoded request for a shard of which the sender has no replica. */
   record ShardCall(Bytes question) implements NodeMessage {}
 
-  /** Answers a question about a shard. The answer is encoded. */
+  /** Carries the encoded response to a request for a shard. */
   record ShardReply(Bytes answer) implements NodeMessage {}
 
   /** Returns the encoded message, in a new array. */

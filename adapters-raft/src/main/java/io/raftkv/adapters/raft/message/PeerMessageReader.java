@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes messages. Any bytes are safe to read. */
+/** Decodes a {@link PeerMessage}. Any bytes are safe to read. */
 final class PeerMessageReader {
   private static final int SAMPLE_BYTES = 3 * Long.BYTES;
 

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Encodes messages. */
+/** Encodes a {@link PeerMessage}. */
 final class PeerMessageWriter {
   static final int VERSION = 1;
   static final int FORWARD = 1;

@@ -8,8 +8,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The report of a node about itself. Nodes exchange reports: a question carries one, and so does
- * its answer.
+ * The status report of a node about itself. Nodes exchange reports: a request carries one, and so
+ * does its response.
  *
  * @param release the program that the node runs
  * @param clusterId the node's cluster; null if it has not joined one yet
@@ -49,7 +49,6 @@ public record PeerStatus(
     long clockMillis,
     long lastLogTerm,
     @Nullable NodeCondition condition) {
-  /** Keeps its own copies of the lists. */
   public PeerStatus {
     members = List.copyOf(members);
     samples = List.copyOf(samples);

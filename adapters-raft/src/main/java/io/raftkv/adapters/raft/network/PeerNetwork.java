@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way between this node and the others: one port, and one connection to each node. All groups
- * in which the node takes part share them. Safe for any thread.
+ * This node's network to its peers: one port, and one connection to each node. All groups in which
+ * the node takes part share them. Thread-safe.
  */
 @SuppressWarnings("exports") // some methods are public only for other packages of this module
 public final class PeerNetwork implements AutoCloseable {
@@ -116,12 +116,12 @@ public final class PeerNetwork implements AutoCloseable {
     return identity;
   }
 
-  /** Returns a way to find out whether a group goes on without this node. */
+  /** Returns a check of whether a group goes on without this node. */
   public RemovalCheck dismissalFrom(String group) {
     return new RemovalCheck(options, new PeerCalls(connections, group));
   }
 
-  /** Returns the way to the shards that only other nodes have. */
+  /** Returns the transport to the shards that only other nodes have. */
   public PeerShardTransport visits() {
     return visits;
   }
@@ -136,7 +136,7 @@ public final class PeerNetwork implements AutoCloseable {
   }
 
   /**
-   * Closes the port and all connections. Groups that are closed afterwards end without a word to
+   * Closes the port and all connections. Groups that are closed afterwards end without notifying
    * the other nodes. Blocks briefly. Idempotent.
    */
   @Override

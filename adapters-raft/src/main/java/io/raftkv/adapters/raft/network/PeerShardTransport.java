@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The questions about shards between this node and the others. Safe for any thread. */
+/** Sends and receives requests for shards over the peer connections. Thread-safe. */
 @SuppressWarnings("exports") // some methods are public only for other packages of this module
 public final class PeerShardTransport implements ShardTransport {
   private static final RecordCodec<ShardRequest> QUESTIONS = new RecordCodec<>(ShardRequest.class);
@@ -29,7 +29,7 @@ public final class PeerShardTransport implements ShardTransport {
     this.peers = new PeerCalls(connections, ""); // every node takes part in the first group
   }
 
-  /** Sets what answers the questions of other nodes from now on. */
+  /** Sets the handler for the requests of other nodes from now on. */
   public void receive(Function<ShardRequest, CompletableFuture<ShardResponse>> answers) {
     reception = answers;
   }
@@ -58,7 +58,7 @@ public final class PeerShardTransport implements ShardTransport {
         wasSent, fault == null ? "another node gave an unexpected answer" : fault.toString());
   }
 
-  /** Answers the question of another node. */
+  /** Handles the request of another node. */
   public CompletableFuture<PeerMessage> answer(PeerMessage.Bytes question) {
     ShardRequest visit;
     try {

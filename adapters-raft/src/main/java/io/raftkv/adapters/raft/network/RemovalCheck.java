@@ -17,8 +17,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Finds out whether a group goes on without this node. A replica cannot always tell: it may be
- * unable to open, or the members that it knows may all have left. For one thread at a time.
+ * Asks other nodes whether this node was removed from a group. A replica cannot always tell: it may
+ * be unable to open, or the members that it knows may all have left. For one thread at a time.
  */
 @SuppressWarnings("exports") // some methods are public only for other packages of this module
 public final class RemovalCheck {
@@ -55,7 +55,7 @@ public final class RemovalCheck {
     return follows(reports);
   }
 
-  /** Returns whether these reports, and those of the previous call, show the dismissal. */
+  /** Returns whether these reports, and those of the previous call, show the removal. */
   boolean follows(List<PeerStatus> reports) {
     long before = dismissedAt;
     dismissedAt = NONE;

@@ -1,3 +1,6 @@
-/** The node's port and its connections to other nodes, which all its groups share. */
+/**
+ * The peer network that all groups of a node share, as other modules see it, with the transport for
+ * shard requests.
+ */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.raft.network;

@@ -3,7 +3,7 @@ package io.raftkv.adapters.raft.options;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a node towards the other nodes.
+ * The settings of a node's peer network.
  *
  * @param nodeId the name of the node, the same in all of its groups
  * @param version the version of this program, for the other nodes

@@ -5,8 +5,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * The TLS settings between nodes, where each side proves its identity. Both managers are asked for
- * each new connection. To renew a certificate, let them give other answers: later connections use
- * them.
+ * each new connection. To renew a certificate, let them return the new one: later connections use
+ * it.
  *
  * @param keys the certificate and the key of this node
  * @param trust decides which certificates belong to nodes, both for incoming and for outgoing

@@ -3,7 +3,9 @@ package io.raftkv.adapters.raft.options;
 import io.raftkv.application.port.log.SyncObserver;
 import java.util.Map;
 
-/** Receives a node's events, for metrics. Called on any thread; must not block or throw. */
+/**
+ * Receives the events of a Raft group, for metrics. Called on any thread; must not block or throw.
+ */
 public interface RaftObserver extends SyncObserver {
   /** Observes nothing. */
   RaftObserver NONE =

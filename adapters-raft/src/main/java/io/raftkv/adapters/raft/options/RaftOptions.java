@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.UUID;
 
 /**
- * The settings of one group of a node.
+ * The settings of one Raft group on this node.
  *
  * @param group the name of the group, the same on all nodes; empty for the first one
  * @param raftFolder the folder of the log, which no other group uses

@@ -15,7 +15,6 @@ public sealed interface StartMode {
    *     all listed nodes answer and none of them knows an existing cluster.
    */
   record CreateTogether(Map<String, String> members, boolean rejoins) implements StartMode {
-    /** Keeps its own copy of the map. */
     public CreateTogether {
       members = Map.copyOf(members);
     }

@@ -1,3 +1,3 @@
-/** The settings and the observer that the assembling module gives a node. */
+/** The settings of the peer network and of a Raft group, and the observer for metrics. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.raft.options;

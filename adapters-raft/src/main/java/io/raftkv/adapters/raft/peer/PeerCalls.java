@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The calls of one group to the same group on other nodes, by address. Safe for any thread. */
+/** The calls of one group to the same group on other nodes, by address. Thread-safe. */
 public final class PeerCalls {
   /** The time in which a node must answer a simple request, such as one for its status. */
   public static final Duration SHORT_TIMEOUT = Duration.ofSeconds(1);
@@ -37,9 +37,9 @@ public final class PeerCalls {
   }
 
   /**
-   * Sends a question to the node at the address.
+   * Sends a request to the node at the address.
    *
-   * @return the answer; fails with {@link PeerUnreachableException} if there is none in time. It
+   * @return the response; fails with {@link PeerUnreachableException} if there is none in time. It
    *     completes on a network thread, so long work must move to another thread
    */
   public CompletableFuture<PeerMessage> call(
@@ -64,7 +64,7 @@ public final class PeerCalls {
     return reply;
   }
 
-  /** Sends a question as {@link #call} does, but waits for a node that is still starting. */
+  /** Sends a request as {@link #call} does, but waits for a node that is still starting. */
   public CompletableFuture<PeerMessage> callWhenReady(
       String address, PeerMessage question, Duration deadline) {
     CompletableFuture<PeerMessage> reply = new CompletableFuture<>();

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of this node to other nodes, by address. All groups share them. A connection is
- * opened when it is first needed, and reopened after a failure. Safe for any thread.
+ * opened when it is first needed, and reopened after a failure. Thread-safe.
  */
 public final class PeerChannels implements AutoCloseable {
   private final Map<String, Opened> lines = new ConcurrentHashMap<>();
@@ -34,7 +34,7 @@ public final class PeerChannels implements AutoCloseable {
     grpc = new LegacyGrpcChannels(security);
   }
 
-  /** Returns the calls to the node at the address. */
+  /** Returns the channel to the node at the address. */
   public PeerChannel to(String address) {
     Opened known = lines.get(address);
     return known == null ? lines.computeIfAbsent(address, this::open).line() : known.line();

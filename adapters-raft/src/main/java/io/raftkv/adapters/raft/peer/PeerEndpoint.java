@@ -31,8 +31,8 @@ public final class PeerEndpoint implements AutoCloseable {
   private static final Logger LOG = LogManager.getLogger(PeerEndpoint.class);
 
   /**
-   * The largest number of connections. Nodes of the first versions open three to each other node,
-   * and a cluster has nine nodes at most.
+   * The largest number of connections. Nodes that speak gRPC open three to each other node, and a
+   * cluster has nine nodes at most.
    */
   public static final int CONNECTIONS_MAX = 64;
 

@@ -21,20 +21,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the read index of a leader: an index that covers every write that any node acknowledged
- * before the question.
+ * before the request.
  *
  * <p>The leader of term T notes its commit index, then asks the voters for their terms. It waits
- * until a quorum, itself included, has answered T after the question came. Then no later leader had
+ * until a quorum, itself included, has answered T after the request came. Then no later leader had
  * been elected when the first of them answered. A later leader needs the votes of a quorum, so at
  * least one of these voters would have been in the later term already.
  *
  * <p>So this leader or an earlier one committed every write that was acknowledged before the
- * question. A leader that is ready knows all of them as committed. No clock is involved. Source of
+ * request. A leader that is ready knows all of them as committed. No clock is involved. Source of
  * the idea: D. Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 6.4, which uses
- * the answers to heartbeats for the same purpose.
+ * the responses to heartbeats for the same purpose.
  *
- * <p>Questions that come during a round share the next round: an answer that was sent before a
- * question came proves nothing for that question. Safe for any thread.
+ * <p>Requests that come during a round share the next round: a response that was sent before a
+ * request came proves nothing for that request. Thread-safe.
  */
 public final class LeaderConfirmation {
   private static final Logger LOG = LogManager.getLogger(LeaderConfirmation.class);
@@ -64,7 +64,7 @@ public final class LeaderConfirmation {
     /** Returns the current term of this node; -1 if it has no replica. */
     long term();
 
-    /** Returns the term of the node at the address; -1 if it is no member or does not answer. */
+    /** Returns the term of the node at the address; -1 if it is no member or does not respond. */
     CompletableFuture<Long> termAt(String address);
 
     /** Runs the task after the time that a prompt voter needs to answer. */
@@ -155,7 +155,7 @@ public final class LeaderConfirmation {
     return voters.term() == term ? OptionalLong.of(Math.max(0, commitIndex)) : OptionalLong.empty();
   }
 
-  /** Runs rounds as long as questions wait. It is a loop because a round may end at once. */
+  /** Runs rounds as long as requests wait. It is a loop because a round may end at once. */
   private void run() {
     for (List<CompletableFuture<OptionalLong>> served = next(); served != null; served = next()) {
       CompletableFuture<OptionalLong> round = round();
@@ -189,7 +189,7 @@ public final class LeaderConfirmation {
     waiters.forEach(waiter -> waiter.complete(index));
   }
 
-  /** Runs one round. Its result always completes, because all later questions wait for it. */
+  /** Runs one round. Its result always completes, because all later requests wait for it. */
   private CompletableFuture<OptionalLong> round() {
     try {
       ReplicaInfo info = voters.info();
@@ -222,7 +222,7 @@ public final class LeaderConfirmation {
       this.info = info;
     }
 
-    /** Asks as few voters as needed: a question costs each side as much as several reads. */
+    /** Asks as few voters as needed: a request costs each side as much as several reads. */
     void begin() {
       List<String> others = new ArrayList<>(info.members().voters());
       others.remove(self);
@@ -271,7 +271,7 @@ public final class LeaderConfirmation {
       }
     }
 
-    /** Ends an undecided round. Network faults end earlier, by the questions' deadlines. */
+    /** Ends an undecided round. Network errors end earlier, by the requests' deadlines. */
     private synchronized OptionalLong endUndecided() {
       LOG.warn(
           "reads waited for {} ms because this node could not confirm that it still leads: of"

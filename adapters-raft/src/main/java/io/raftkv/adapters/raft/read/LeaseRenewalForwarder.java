@@ -18,8 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the leader about leases. The leader answers by a clock of its own, which uses this object to
- * learn whether this node leads. Safe for any thread.
+ * Forwards renewals of leases, and requests for their remaining time, to the leader. The leader
+ * answers by a clock of its own, which uses this object to learn whether this node leads.
+ * Thread-safe.
  */
 public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   private static final Response TOO_OLD = new Response.Refused(Refusal.UPGRADING);
@@ -30,7 +31,7 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   private final PeerCalls peers;
   private final LeaderConfirmation confirmation;
 
-  /** The deadline of a question. A leader that is silent for so long may have been replaced. */
+  /** The deadline of a request. A leader that is silent for so long may have been replaced. */
   private final Duration leaderTimeout;
 
   private volatile LeaseRenewer own = LeaseRenewer.NONE;
@@ -91,8 +92,8 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
   }
 
   /**
-   * Returns whether the node is known to run a version without leases, which cannot answer.
-   * Otherwise the question is worth a repetition.
+   * Returns whether the node is known to run a version without leases, which cannot respond.
+   * Otherwise the request is worth a retry.
    */
   private boolean isTooOld(String nodeId) {
     Member member = identity.member();
@@ -100,7 +101,7 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
     return peer != null && peer.format() < BatchCodec.LEASES_FORMAT;
   }
 
-  /** Returns the leader's answer. A renewal may be repeated, so no fault matters here. */
+  /** Returns the leader's response. A renewal may be repeated, so no error matters here. */
   private static Response answer(@Nullable PeerMessage answer) {
     return switch (answer) {
       case PeerMessage.LeasesRemain(List<Long> millis) -> new Response.Remaining(millis);
@@ -109,7 +110,7 @@ public final class LeaseRenewalForwarder implements LeaseRenewer, LeaderTerm {
     };
   }
 
-  /** Answers the question of another node. */
+  /** Handles the request of another node. */
   public CompletableFuture<PeerMessage> answer(Request question) {
     return serving.refusal() != null
         ? CompletableFuture.completedFuture(new PeerMessage.NotLeader())

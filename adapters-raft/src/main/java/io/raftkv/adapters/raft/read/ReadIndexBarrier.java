@@ -30,21 +30,21 @@ import org.jspecify.annotations.Nullable;
  * Makes reads linearizable on every node. The leader confirms that it leads; a follower asks the
  * leader for its read index. The node then waits until it has applied that index.
  *
- * <p>Reads that come while a question is under way share the next question, so many reads cost one
- * question. Safe for any thread.
+ * <p>Reads that come while a request is under way share the next request, so many reads cost one
+ * request. Thread-safe.
  */
 public final class ReadIndexBarrier implements ReadBarrier {
   private static final Logger LOG = LogManager.getLogger(ReadIndexBarrier.class);
 
-  /** The pause before the next question if nobody leads or the leader did not answer. */
+  /** The pause before the next request if nobody leads or the leader did not respond. */
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  /** The longest time that a question may take. */
+  /** The longest time that a request may take. */
   private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The pause before a follower asks its leader again for an entry that it still lacks. Most
-   * entries need no second question. The pause doubles up to the longest one.
+   * entries need no second request. The pause doubles up to the longest one.
    */
   private static final Duration REMINDER_PAUSE_MIN = Duration.ofMillis(5);
 
@@ -64,8 +64,8 @@ public final class ReadIndexBarrier implements ReadBarrier {
   private final Duration patience;
 
   /**
-   * The deadline of a question to the leader. A leader that is silent for so long may have been
-   * replaced, and the next question goes to the new one.
+   * The deadline of a request to the leader. A leader that is silent for so long may have been
+   * replaced, and the next request goes to the new one.
    */
   private final Duration leaderTimeout;
 
@@ -163,13 +163,13 @@ public final class ReadIndexBarrier implements ReadBarrier {
     return waiter.reached();
   }
 
-  /** Asks questions as long as reads wait. It is a loop because an answer may be there at once. */
+  /** Sends requests as long as reads wait. It is a loop because a response may be there at once. */
   private void ask() {
     for (List<Waiter> served = next(); served != null; served = next()) {
       long began = System.nanoTime();
       List<Waiter> readers = served;
       CompletableFuture<OptionalLong> index = readIndex();
-      // Not in the same chain, so that a fault of the observer does not stop later reads.
+      // Not in the same chain, so that an error of the observer does not stop later reads.
       var _ = index.thenRun(() -> observer.confirmed(readers.size(), System.nanoTime() - began));
       if (!index.isDone()) {
         var _ =
@@ -230,7 +230,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
     return info != null && info.leads() ? confirmation.confirm() : askOtherLeader(info);
   }
 
-  /** Asks another node that leads. Its answer is empty if there is none. */
+  /** Asks another node that leads. Its response is empty if there is none. */
   private CompletableFuture<OptionalLong> askOtherLeader(@Nullable ReplicaInfo info) {
     UUID clusterId = identity.clusterId();
     if (info == null || clusterId == null) {
@@ -253,7 +253,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
   }
 
   /**
-   * Processes the answer. Returns whether the caller is to ask on at once; else the next question
+   * Processes the response. Returns whether the caller is to ask on at once; else the next request
    * follows after a pause.
    */
   private boolean handleAnswer(List<Waiter> served, OptionalLong index) {
@@ -303,7 +303,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
 
   /**
    * Makes sure that this node learns soon that the entry is committed. The leader tells it when it
-   * answers the question, but Ratis may drop that message, for example while the entry is still on
+   * answers the request, but Ratis may drop that message, for example while the entry is still on
    * its way. The next heartbeat would come up to a second later.
    */
   private void remindLeader(long index) {
@@ -317,7 +317,7 @@ public final class ReadIndexBarrier implements ReadBarrier {
     remindAfter(REMINDER_PAUSE_MIN, index);
   }
 
-  /** Repeats the question until all awaited entries are applied. The answers do not matter. */
+  /** Repeats the request until all awaited entries are applied. The responses do not matter. */
   private void remindAfter(Duration pause, long index) {
     threads.after(
         pause,

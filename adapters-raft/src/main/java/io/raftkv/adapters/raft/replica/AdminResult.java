@@ -1,6 +1,8 @@
 package io.raftkv.adapters.raft.replica;
 
-/** The result of a change that only the leader's replica can make. */
+/**
+ * The result of a change of the members or of the leader, which only the leader's replica can make.
+ */
 public sealed interface AdminResult {
   /** The change was made. */
   record Done() implements AdminResult {}

@@ -20,7 +20,10 @@ import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Changes a group's members and leader, and can pause elections. Safe for any thread. */
+/**
+ * Changes a group's members and leader through Ratis's admin API, and can pause elections.
+ * Thread-safe.
+ */
 final class Administration {
   private static final Logger LOG = LogManager.getLogger(Administration.class);
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
-/** The last entry that this node has applied. Callers can wait for it. Safe for any thread. */
+/** The last entry that this node has applied. Callers can wait for it. Thread-safe. */
 public final class AppliedIndex {
   private final Object lock = new Object();
   private final PriorityQueue<Waiter> waiters = // guarded by lock

@@ -36,7 +36,7 @@ final class FlushTracker implements StateMachine.DataApi, LogObserver, Closeable
    *
    * @param mark the file to write; closed with this tracker
    * @param vote holds the current term, which is the term of the newest entries
-   * @param observer is told of the syncs, too
+   * @param observer is notified of the syncs, too
    */
   FlushTracker(FlushMark mark, RaftStorageMetadataFile vote, SyncObserver observer) {
     this.mark = mark;

@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Sends the leader's log to one follower. Several requests are under way at once, in the order of
  * the log.
  *
- * <p>While the follower keeps up, the thread that has added an entry also sends it. A thread of the
- * sender does the rest: heartbeats, news of commits when no entry carries them, and all work for a
- * follower that is behind or does not answer.
+ * <p>While the follower keeps up, the thread that has added an entry also sends it. The appender's
+ * own thread does the rest: heartbeats, news of commits when no entry carries them, and all work
+ * for a follower that is behind or does not respond.
  */
 final class FollowerAppender extends LogAppenderBase {
   private static final Logger LOG = LogManager.getLogger(FollowerAppender.class);
@@ -53,19 +53,19 @@ final class FollowerAppender extends LogAppenderBase {
   private static final long QUICK_PAUSE_MILLIS = 1;
   private static final long PAUSE_MILLIS = 200;
 
-  /** The pause between two questions whether the follower has installed its snapshot. */
+  /** The pause between two checks whether the follower has installed its snapshot. */
   private static final long INSTALLING_MILLIS = 20;
 
   private final RaftTransport transport;
   private final StoredEntries stored;
   private final AtomicLong callIds = new AtomicLong();
-  private final Semaphore news = new Semaphore(0); // for the thread of the sender
+  private final Semaphore news = new Semaphore(0); // for the appender's own thread
   private final Object lock = new Object(); // also guards changes of the follower's next index
   private final Map<Long, Request> underWay = new HashMap<>(); // guarded by lock
   private int entriesUnderWay; // the number of requests with entries; guarded by lock
   private @Nullable PeerChannel line; // guarded by lock
 
-  /** The time since which entries have been under way without any answer. Guarded by lock. */
+  /** The time since which entries have been under way without any response. Guarded by lock. */
   private Timestamp unansweredSince = Timestamp.currentTime();
 
   private volatile boolean keepsUp;
@@ -157,7 +157,7 @@ final class FollowerAppender extends LogAppenderBase {
         && !hasPendingDataRequests(); // else it could not use the news
   }
 
-  /** Returns whether no more entries may be sent before an answer. The caller holds the lock. */
+  /** Returns whether no more entries may be sent before a response. The caller holds the lock. */
   private boolean isFull() {
     return entriesUnderWay >= REQUESTS_MAX
         || (entriesUnderWay > 0 && (!keepsUp || line == null || !line.isFlowing()));
@@ -211,8 +211,8 @@ final class FollowerAppender extends LogAppenderBase {
   }
 
   /**
-   * Sends entries again whose answer is overdue although the connection works. Ratis drops some
-   * appends without an answer, for example when it installs a snapshot.
+   * Sends entries again whose response is overdue although the connection works. Ratis drops some
+   * appends without a response, for example when it installs a snapshot.
    */
   private void forgetOverdueRequests() {
     long deadline = transport.deadline().toMillis();
@@ -252,7 +252,7 @@ final class FollowerAppender extends LogAppenderBase {
       awaitNews(COMMIT_MILLIS);
       return;
     }
-    dozes = true; // before the look at what is to be sent, so that nothing is missed
+    dozes = true; // before the check of what is to be sent, so that nothing is missed
     boolean isIdle;
     synchronized (lock) {
       isIdle = isFull() || !shouldSendAppendEntries();
@@ -317,7 +317,7 @@ final class FollowerAppender extends LogAppenderBase {
         }
       }
       case INCONSISTENCY -> {
-        if (request != null) { // else an earlier request has had the same answer
+        if (request != null) { // else an earlier request has had the same response
           synchronized (lock) {
             clear();
             follower.setNextIndex(
@@ -335,7 +335,7 @@ final class FollowerAppender extends LogAppenderBase {
 
   /**
    * Tells the follower to fetch a snapshot, if it needs entries that the log no longer has. Returns
-   * whether it does. Blocks until the answer.
+   * whether it does. Blocks until the response.
    */
   private boolean asksToInstall() throws IOException, InterruptedException {
     TermIndex first = shouldNotifyToInstallSnapshot();

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The batches that this node has proposed and not applied yet, in the order of its log.
  *
- * <p>Ratis does not answer them once another node leads. But their fate is known as soon as the
- * node applies the entry at their place in the log. Either that entry is the batch, or it is
+ * <p>Ratis does not answer them once another node leads. But their outcome is known as soon as the
+ * node applies the entry at their index in the log. Either that entry is the batch, or it is
  * another one, and then the batch will never be applied on any node.
  *
  * <p>One thread at a time adds proposals. The other methods are for the apply thread, and for the
@@ -25,7 +25,7 @@ final class PendingProposals {
   }
 
   /**
-   * Completes the proposals whose fate is known now that the entry was applied.
+   * Completes the proposals whose outcome is known now that the entry was applied.
    *
    * @param reply the outcomes of the entry; null if this node did not propose it, or if they are
    *     lost
@@ -45,7 +45,7 @@ final class PendingProposals {
     }
   }
 
-  /** Returns a future that completes once the fate of all present proposals is known. */
+  /** Returns a future that completes once the outcome of all present proposals is known. */
   CompletableFuture<Void> settled() {
     return CompletableFuture.allOf(
         open.stream().map(Proposal::fate).toArray(CompletableFuture<?>[]::new));
@@ -57,7 +57,7 @@ final class PendingProposals {
         : new Submitted.Applied(index, reply.outcomes());
   }
 
-  /** Completes all proposals as unknown, because the log will not reveal their fate. */
+  /** Completes all proposals as unknown, because the log will not reveal their outcome. */
   void abandon(String why) {
     for (Proposal first = open.poll(); first != null; first = open.poll()) {
       var _ = first.fate().complete(new Submitted.Unknown(why));

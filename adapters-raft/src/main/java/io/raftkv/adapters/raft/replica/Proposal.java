@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/** A batch on its way into this node's log. */
+/** A batch that this node, as the leader, proposes for its log. */
 final class Proposal implements Message {
   private final CommandBatch batch;
   private final ByteString content;
@@ -55,7 +55,7 @@ final class Proposal implements Message {
     return appended == null ? null : appended.getLogEntry();
   }
 
-  /** Returns the fate of the batch, as the log reveals it. See {@link PendingProposals}. */
+  /** Returns the outcome of the batch, as the log reveals it. See {@link PendingProposals}. */
   CompletableFuture<Submitted> fate() {
     return fate;
   }

@@ -14,7 +14,7 @@ import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.server.RaftServer.Division;
 import org.jspecify.annotations.Nullable;
 
-/** Submits batches to Ratis within the process, and returns their fate. Safe for any thread. */
+/** Submits batches to Ratis within the process, and returns their outcome. Thread-safe. */
 final class Proposer {
   private static final Logger LOG = LogManager.getLogger(Proposer.class);
 
@@ -78,7 +78,7 @@ final class Proposer {
     }
   }
 
-  /** Waits until the log reveals the fate of the batch, since another node leads now. */
+  /** Waits until the log reveals the outcome of the batch, since another node leads now. */
   private static void awaitFate(Proposal proposal, CompletableFuture<Submitted> result) {
     var _ =
         proposal

@@ -36,8 +36,8 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Ratis's way to the other nodes. It uses the connections that all groups of this node share. Safe
- * for any thread.
+ * Ratis's transport to the other nodes. It uses the connections that all groups of this node share.
+ * Thread-safe.
  */
 final class RaftTransport implements ServerFactory, RaftServerRpc {
   private final ReplicaNetwork network;
@@ -82,7 +82,7 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
     return new FollowerAppender(server, state, follower, this, stored);
   }
 
-  /** Returns the calls to the member, at its present address. */
+  /** Returns the channel to the member, at its present address. */
   PeerChannel line(RaftPeerId member) throws IOException {
     String address = addresses.get(member);
     if (address == null) {
@@ -156,7 +156,7 @@ final class RaftTransport implements ServerFactory, RaftServerRpc {
 
   @Override
   public void handleException(RaftPeerId member, Exception fault, boolean reconnect) {
-    // The connections notice faults by themselves.
+    // The connections notice errors by themselves.
   }
 
   @Override

@@ -20,9 +20,9 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiver of Ratis's measurements, which Ratis finds as a service. It passes the disk
- * operations of each log on to the node. Nobody reads the other measurements, so they are dropped
- * at the cost of a call. Safe for any thread.
+ * A registry for Ratis's metrics, which Ratis finds as a service. It passes the disk operations of
+ * each log on to the node. Nobody reads the other measurements, so they are dropped at the cost of
+ * a call. Thread-safe.
  */
 public final class RatisMeasurements extends MetricRegistries {
   /**
@@ -37,7 +37,6 @@ public final class RatisMeasurements extends MetricRegistries {
 
   private final Map<MetricRegistryInfo, RatisMetricRegistry> registries = new ConcurrentHashMap<>();
 
-  /** Creates a registry without measurements. */
   public RatisMeasurements() {}
 
   /** Sends the disk operations of this member's log to the observer from now on. */

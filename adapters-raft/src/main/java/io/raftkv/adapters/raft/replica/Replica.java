@@ -38,8 +38,8 @@ import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis's server in this process, with the one group of this node. Requests go directly to the
- * replica, not over the network. Safe for any thread.
+ * This node's replica of one Raft group, run by a Ratis server of its own. Requests go directly to
+ * the replica, not over the network. Thread-safe.
  */
 public final class Replica implements Closeable {
   private static final Logger LOG = LogManager.getLogger(Replica.class);
@@ -77,7 +77,7 @@ public final class Replica implements Closeable {
    * Opens the group that is in the folder, or none yet.
    *
    * @param recovered the group to open; null for none
-   * @param members the first members of that group if its log does not name them yet
+   * @param members the initial members of that group if its log does not name them yet
    * @throws IOException if the folder cannot be used
    */
   public static Replica open(
@@ -338,8 +338,8 @@ public final class Replica implements Closeable {
   }
 
   /**
-   * Waits until the fate of the batches proposed here is known, or until the timeout. A node that
-   * has transferred the leadership learns it from the next leader. Blocks.
+   * Waits until the outcome of the batches proposed here is known, or until the timeout. A node
+   * that has transferred the leadership learns it from the next leader. Blocks.
    */
   public void awaitOutcomes(Duration patience) {
     try {

@@ -3,7 +3,7 @@ package io.raftkv.adapters.raft.replica;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The knowledge of a replica at one moment. The values are read one after the other, and need not
+ * The Raft state of a replica at one moment. The values are read one after the other, and need not
  * fit together.
  *
  * @param leaderReady whether the replica leads and has applied all entries committed before

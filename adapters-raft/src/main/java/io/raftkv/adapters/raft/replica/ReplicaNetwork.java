@@ -4,7 +4,7 @@ import io.raftkv.adapters.raft.peer.PeerChannels;
 import io.raftkv.adapters.raft.rpc.PeerGroups;
 
 /**
- * The way from a replica to the other nodes, and back.
+ * The parts of the peer network through which a replica sends and receives Raft's messages.
  *
  * @param address the address at which peers reach this node
  * @param group the name of the replica's group

@@ -23,7 +23,7 @@ final class ServerShutdown {
   /**
    * Closes the server, whose replica is closing already. Blocks until the log is no longer written.
    *
-   * @param replica the replica, which may be closing since an earlier fault; null if there was none
+   * @param replica the replica, which may be closing since an earlier error; null if there was none
    */
   static void await(RaftServer server, RaftServer.@Nullable Division replica) {
     Thread closing = new Thread(() -> close(server), "raft-end");

@@ -7,7 +7,6 @@ import java.util.List;
 public sealed interface Submitted {
   /** A quorum has committed the batch, and this node has applied it at the index. */
   record Applied(long index, List<Outcome> outcomes) implements Submitted {
-    /** Keeps its own copy of the list. */
     public Applied {
       outcomes = List.copyOf(outcomes);
     }

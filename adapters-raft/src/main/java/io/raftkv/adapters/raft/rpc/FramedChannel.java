@@ -21,7 +21,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.ratis.thirdparty.com.google.protobuf.Parser;
 
-/** The calls to a node over a {@link PeerConnection}. */
+/** The channel to a node over the framed protocol of a {@link PeerConnection}. */
 public final class FramedChannel implements PeerChannel {
   private final PeerConnection link;
 

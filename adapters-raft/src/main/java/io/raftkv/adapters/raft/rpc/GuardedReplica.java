@@ -26,12 +26,12 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.function.CheckedSupplier;
 
 /**
- * The replica of a group, as Raft's messages of both transports reach it. It adds two rules that
- * Ratis lacks (ADR 1). Messages that may change the log or the term come one after the other. An
- * entry is confirmed only when it is on disk. Safe for any thread.
+ * A wrapper through which Raft's messages of both transports reach a replica. It adds two rules
+ * that Ratis lacks (ADR 1). Messages that may change the log or the term come one after the other.
+ * An entry is confirmed only when it is on disk. Thread-safe.
  */
 final class GuardedReplica implements GroupsService.Replica {
-  /** Looks at the disk again. Only entries that a leader has repeated ever wait for this. */
+  /** Polls the flush index again. Only entries that a leader has repeated ever wait for this. */
   private static final Executor SOON = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS);
 
   /** The longest wait of repeated entries for the disk. The leader then sends them once more. */
@@ -43,7 +43,7 @@ final class GuardedReplica implements GroupsService.Replica {
   private final LongSupplier flushIndex;
   private final PeerHandler handler;
 
-  /** Ends the appends that have no answer yet. */
+  /** Ends the appends that have no response yet. */
   private final Set<Runnable> unanswered = ConcurrentHashMap.newKeySet();
 
   /**
@@ -141,8 +141,8 @@ final class GuardedReplica implements GroupsService.Replica {
   }
 
   /**
-   * Passes on Ratis's answer once it is true. Ratis waits for the flush only of entries that are
-   * new to it. The answer to a heartbeat has no match index and confirms no entry, so it never
+   * Passes on Ratis's response once it is true. Ratis waits for the flush only of entries that are
+   * new to it. The response to a heartbeat has no match index and confirms no entry, so it never
    * waits. The wait holds neither a thread nor the lock.
    */
   private void confirm(
@@ -186,7 +186,7 @@ final class GuardedReplica implements GroupsService.Replica {
     }
   }
 
-  /** Ends all appends, since Ratis gives no answer to those that a closed server gets. */
+  /** Ends all appends, since Ratis gives no response to those that a closed server gets. */
   void close() {
     closed = true;
     unanswered.forEach(Runnable::run);

@@ -15,11 +15,11 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 
 /**
- * The calls to one other node. No call waits for the network. Answers complete on a network thread,
- * and fail with {@link PeerUnreachableException}. Safe for any thread.
+ * Sends Raft's messages and RaftKV's own to one other node. No call waits for the network. Answers
+ * complete on a network thread, and fail with {@link PeerUnreachableException}. Thread-safe.
  */
 public interface PeerChannel {
-  /** Asks the node's part in the group a question of ours. */
+  /** Sends an encoded message of our own to the group on that node. */
   CompletableFuture<byte[]> ask(String group, byte[] question, Duration deadline);
 
   /**
@@ -40,7 +40,7 @@ public interface PeerChannel {
   /**
    * Sends entries of the log, or a heartbeat, after those of earlier calls.
    *
-   * @param answered gets the reply or the fault, on a network thread; if there is no connection, it
+   * @param answered gets the reply or the error, on a network thread; if there is no connection, it
    *     may be called at once
    */
   void append(

@@ -13,15 +13,14 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The groups of this node, so that each message of another node reaches its group. Our own messages
- * carry the group's name, which a group has from the start. Those of Raft carry the cluster's id.
- * Safe for any thread.
+ * The registry of this node's groups, which routes each message of another node to its group. Our
+ * own messages carry the group's name, which a group has from the start. Those of Raft carry the
+ * cluster's id. Thread-safe.
  */
 public final class PeerGroups implements GroupsService.Groups {
   private final Map<String, PeerHandler> handlers = new ConcurrentHashMap<>();
   private final Map<RaftGroupId, GuardedReplica> replicas = new ConcurrentHashMap<>();
 
-  /** Creates an object without groups. */
   public PeerGroups() {}
 
   /** Adds a group. Its name is empty if it is the only one, as in versions without names. */

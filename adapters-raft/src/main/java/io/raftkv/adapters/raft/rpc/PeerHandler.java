@@ -7,9 +7,9 @@ import java.io.InputStream;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the questions of peers. Safe for any thread. */
+/** Handles the requests that peers send to one group. Thread-safe. */
 public interface PeerHandler {
-  /** Returns the answer; must not block. If the future fails, the call ends with an error. */
+  /** Returns the response; must not block. If the future fails, the call ends with an error. */
   CompletableFuture<PeerMessage> answer(PeerMessage question);
 
   /**

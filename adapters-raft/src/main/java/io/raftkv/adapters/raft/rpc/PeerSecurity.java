@@ -25,8 +25,7 @@ public final class PeerSecurity implements ConnectionSecurity {
   /**
    * A session timeout that turns off session tickets: the JDK grants none beyond seven days. A
    * resumed session shows no certificate. It would stay valid as long as its tickets, even if the
-   * authority of its certificate is no longer trusted. Nodes connect too seldom to gain from
-   * tickets.
+   * CA of its certificate is no longer trusted. Nodes connect too seldom to gain from tickets.
    */
   private static final Duration NO_TICKETS = Duration.ofDays(8);
 

@@ -10,7 +10,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusException;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
-/** Thrown if a peer gives no answer. */
+/** Thrown if a peer gives no response. */
 public final class PeerUnreachableException extends IOException {
   private static final long serialVersionUID = 1;
 
@@ -53,7 +53,7 @@ public final class PeerUnreachableException extends IOException {
         : text.lines().findFirst().orElse(fault.getClass().getSimpleName());
   }
 
-  /** Returns whether the node may have got the question. */
+  /** Returns whether the node may have got the request. */
   private static boolean mayHaveArrived(Throwable fault) {
     if (fault instanceof PeerConnectionException link) {
       return link.wasSent();

@@ -19,7 +19,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Passes Raft's messages of other nodes on to the replica of their group. Safe for any thread. */
+/** Passes Raft's messages of other nodes on to the replica of their group. Thread-safe. */
 public final class RaftRpcHandler {
   private static final Logger LOG = LogManager.getLogger(RaftRpcHandler.class);
 
@@ -29,7 +29,7 @@ public final class RaftRpcHandler {
     this.groups = groups;
   }
 
-  /** Answers the question, if it is one of Raft's. Returns whether it is. */
+  /** Handles the request, if it is one of Raft's. Returns whether it is. */
   public boolean answer(Frame question, ResponseSink answers) throws IOException {
     switch (question.kind()) {
       case MessageKinds.APPEND ->
@@ -61,7 +61,7 @@ public final class RaftRpcHandler {
     return true;
   }
 
-  /** A question to the replica that blocks until the answer. */
+  /** A request to the replica that blocks until the response. */
   private interface Call {
     MessageLite to(GroupsService.Replica replica) throws IOException;
   }
@@ -107,13 +107,13 @@ public final class RaftRpcHandler {
     return replica;
   }
 
-  /** Refuses the request if its candidate must not get this node's vote, and returns whether. */
+  /** Refuses the request if its candidate must not get this node's vote. Returns whether it did. */
   private boolean isRefused(RaftRpcRequestProto header, TermIndexProto end, ResponseSink answers) {
     String objection =
         groups.objectionToVote(
             ProtoUtils.toRaftGroupId(header.getRaftGroupId()), TermIndex.valueOf(end));
     if (objection != null) {
-      answers.refuse(objection); // the candidate treats this like a node that does not answer
+      answers.refuse(objection); // the candidate treats this like a node that does not respond
     }
     return objection != null;
   }

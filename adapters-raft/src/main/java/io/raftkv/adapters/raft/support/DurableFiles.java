@@ -8,7 +8,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
-/** Changes of the names in a folder that survive a loss of power. */
+/** Renames files and syncs folders, so that the changes survive a loss of power. */
 public final class DurableFiles {
   private DurableFiles() {}
 

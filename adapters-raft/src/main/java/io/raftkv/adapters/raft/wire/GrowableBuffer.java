@@ -3,7 +3,7 @@ package io.raftkv.adapters.raft.wire;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/** A buffer that grows as it is written. */
+/** The output buffer of the codecs, which grows as it is written. */
 final class GrowableBuffer {
   private ByteBuffer buffer = ByteBuffer.allocate(256);
 
@@ -21,7 +21,7 @@ final class GrowableBuffer {
     return buffer.position();
   }
 
-  /** Writes a number in a place that was left free. */
+  /** Writes a number at a position that was left free. */
   void patch(int position, int number) {
     buffer.putInt(position, number);
   }

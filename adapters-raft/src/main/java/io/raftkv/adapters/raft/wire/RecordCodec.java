@@ -5,8 +5,8 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
 /**
- * Encodes records of the use cases for other nodes, by their components. A new kind of request
- * needs only a row in {@link WireNames}.
+ * Encodes the records of shard requests and responses for other nodes, by reflection on their
+ * components. A new kind of request needs only a row in {@link WireNames}.
  *
  * <p>A record is a length u32 and its components in their order. If a component's type is an
  * interface, the record's name comes first (a length u8, and ASCII). A reader of another version
@@ -23,7 +23,6 @@ public final class RecordCodec<T> {
     this.form = TypeCodec.of(type);
   }
 
-  /** Encodes the record. */
   public byte[] encode(T value) {
     GrowableBuffer out = new GrowableBuffer();
     form.write(value, out);
@@ -35,7 +34,7 @@ public final class RecordCodec<T> {
    *
    * @throws MalformedBytesException if this version cannot read the bytes
    */
-  @SuppressWarnings("unchecked") // the form reads nothing else
+  @SuppressWarnings("unchecked") // the codec reads nothing else
   public T decode(ByteBuffer bytes) throws MalformedBytesException {
     Object value;
     try {

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The form of a record: its length, and its components. */
+/** The codec of a record: its length, and its components. */
 final class RecordTypeCodec implements TypeCodec {
   private static final int NULL = -1;
 

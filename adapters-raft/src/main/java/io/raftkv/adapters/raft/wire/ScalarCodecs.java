@@ -13,7 +13,7 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/** The forms of the types that are no records. */
+/** The codecs of numbers, texts, keys, values and the other types that are not records. */
 final class ScalarCodecs {
   private ScalarCodecs() {}
 

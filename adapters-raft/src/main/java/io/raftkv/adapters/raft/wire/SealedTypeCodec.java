@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The form of a sealed interface: the {@linkplain WireNames name} of the record, and the record. No
- * name stands for null.
+ * The codec of a sealed interface: the {@linkplain WireNames name} of the record, and the record.
+ * No name stands for null.
  */
 final class SealedTypeCodec implements TypeCodec {
   private final Map<String, Class<?>> records = new HashMap<>();

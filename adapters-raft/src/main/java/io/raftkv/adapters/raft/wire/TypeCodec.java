@@ -15,12 +15,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The form in which values of one type are written. */
+/** Encodes and decodes the values of one type, for {@link RecordCodec}. */
 interface TypeCodec {
-  /** Writes the value. */
   void write(@Nullable Object value, GrowableBuffer out);
 
-  /** Reads a value. */
   @Nullable Object read(ByteBuffer in);
 
   /** Returns what stands for a value that the sender did not know. */
@@ -28,10 +26,10 @@ interface TypeCodec {
     return null;
   }
 
-  /** The forms that are known so far. Those of records refer to each other. */
+  /** The codecs that are known so far. Those of records refer to each other. */
   Map<Type, TypeCodec> KNOWN = new ConcurrentHashMap<>(ScalarCodecs.all());
 
-  /** Returns the form of a type. Fails if the type has none, which is a fault of this program. */
+  /** Returns the codec of a type. Fails if the type has none, which is a bug. */
   static TypeCodec of(Type type) {
     TypeCodec known = KNOWN.get(type);
     if (known != null) {
@@ -72,7 +70,7 @@ interface TypeCodec {
     throw new IllegalArgumentException("there is no form for " + type);
   }
 
-  /** Returns the form of values that may be null, which a byte says. */
+  /** Returns the codec of values that may be null, which a byte says. */
   static TypeCodec nullable(TypeCodec form) {
     return new TypeCodec() {
       @Override
@@ -90,7 +88,7 @@ interface TypeCodec {
     };
   }
 
-  /** The form of a value without parts, which is never null. */
+  /** The codec of a value without parts, which is never null. */
   record Basic(
       @Nullable Object missing,
       BiConsumer<Object, GrowableBuffer> writer,
@@ -110,7 +108,7 @@ interface TypeCodec {
     }
   }
 
-  /** Returns the form of the constants of an enum: their names. */
+  /** Returns the codec of the constants of an enum: their names. */
   private static TypeCodec constant(Class<?> type) {
     return new Basic(
         null,
@@ -126,7 +124,7 @@ interface TypeCodec {
         });
   }
 
-  /** Returns the form of a map: a list of its keys, and one of its values. */
+  /** Returns the codec of a map: a list of its keys, and one of its values. */
   private static TypeCodec map(TypeCodec key, TypeCodec value) {
     TypeCodec keys = new Many(key, List::copyOf);
     TypeCodec values = new Many(value, List::copyOf);
@@ -149,7 +147,10 @@ interface TypeCodec {
         });
   }
 
-  /** The form of a list or a set: the number of its elements, and they. -1 stands for null. */
+  /**
+   * The codec of a list or a set: the number of its elements, then the elements. -1 stands for
+   * null.
+   */
   record Many(TypeCodec element, Function<Collection<?>, Object> collector) implements TypeCodec {
     @Override
     public void write(@Nullable Object value, GrowableBuffer out) {

@@ -13,7 +13,7 @@ final class UnreachablePeersTest {
   private final AtomicLong nanos = new AtomicLong();
   private final UnreachablePeers silence = new UnreachablePeers(nanos::get);
 
-  /** Notes a missing answer every second. Returns how many lines were logged. */
+  /** Notes a missing response every second. Returns how many lines were logged. */
   private int lines(Duration away) {
     int lines = 0;
     for (long second = 0; second < away.toSeconds(); second++) {

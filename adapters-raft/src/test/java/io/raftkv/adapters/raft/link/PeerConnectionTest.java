@@ -76,7 +76,7 @@ final class PeerConnectionTest {
   }
 
   @Test
-  void answersBelongToTheirQuestions() {
+  void responsesBelongToTheirRequests() {
     List<CompletableFuture<byte[]>> answers = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
       answers.add(ask(ECHO, String.valueOf(i).getBytes(UTF_8)));
@@ -103,9 +103,9 @@ final class PeerConnectionTest {
     }
   }
 
-  /** A node whose disk hangs still votes for another leader, and tells how it is. */
+  /** A node whose disk hangs still votes for another leader, and reports its status. */
   @Test
-  void questionThatHangsDoesNotHoldUpOthers() {
+  void requestThatHangsDoesNotHoldUpOthers() {
     CompletableFuture<byte[]> hanging = ask(HANG, new byte[0]);
     assertEquals(3, ask(ECHO, new byte[3]).join().length);
     CompletableFuture<byte[]> second = ask(HANG, new byte[0]);
@@ -129,7 +129,7 @@ final class PeerConnectionTest {
   }
 
   @Test
-  void linkIsOpenedAgainAfterItsEnd() throws IOException {
+  void connectionIsOpenedAgainAfterItsEnd() throws IOException {
     assertEquals(1, ask(ECHO, new byte[1]).join().length);
     int number = port.number();
     CompletableFuture<byte[]> open = ask(HANG, new byte[0]);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The mark tells a start which entries are missing. */
+/** The mark shows at a start which entries are missing. */
 final class FlushMarkTest {
   @TempDir private Path group;
   private Path log = Path.of("");

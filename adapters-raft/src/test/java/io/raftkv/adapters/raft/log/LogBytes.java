@@ -50,12 +50,10 @@ public final class LogBytes {
     return this;
   }
 
-  /** Returns the number of bytes. */
   public int size() {
     return out.size();
   }
 
-  /** Returns all bytes. */
   public byte[] bytes() {
     return out.toByteArray();
   }

@@ -19,7 +19,7 @@ final class VoteFileTest {
 
   /** A power cut may bring back the previous file, while the log is up to date. */
   @Test
-  void termBelowTheLogsTermIsAnObjection() throws IOException {
+  void termBelowTheLogsTermIsRejected() throws IOException {
     String text = "#\n#Tue Dec 22 01:43:55 UTC 2026\nterm=3\nvotedFor=n2\n";
     assertEquals("null", objection(text, 3));
     assertEquals("null", objection(text, 0));
@@ -30,7 +30,7 @@ final class VoteFileTest {
   }
 
   @Test
-  void fileWithoutATermIsAnObjection() throws IOException {
+  void fileWithoutATermIsRejected() throws IOException {
     assertEquals("FILE is empty: this node's vote is lost", objection("", 1));
     assertEquals("FILE is damaged: it names no term", objection("votedFor=n2", 1));
     assertEquals("FILE is damaged: it names no term", objection("term=\\u00zz", 1));

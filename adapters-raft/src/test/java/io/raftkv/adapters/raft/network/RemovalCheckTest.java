@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Only the settled word of the present leader lets a node give its replica up. */
+/**
+ * A node gives its replica up only after the current leader has twice reported the same committed
+ * members.
+ */
 final class RemovalCheckTest {
   private final RemovalCheck dismissal =
       new RemovalCheck(new NetworkOptions("n1", "1", "n1:1", "", 1, null), mock());
@@ -67,7 +70,7 @@ final class RemovalCheckTest {
   }
 
   @Test
-  void aDeposedLeaderDoesNotDismissAMemberThatCameLater() {
+  void aDeposedLeaderDoesNotRemoveAMemberThatCameLater() {
     ReplicaInfo deposed =
         new ReplicaInfo(
             true,

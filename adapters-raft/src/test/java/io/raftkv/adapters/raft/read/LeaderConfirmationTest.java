@@ -57,21 +57,21 @@ final class LeaderConfirmationTest {
       later.add(task);
     }
 
-    /** Runs the tasks that wait for the time of a prompt answer. */
+    /** Runs the tasks that wait for the time of a prompt response. */
     void pass() {
       List<Runnable> due = List.copyOf(later);
       later.clear();
       due.forEach(Runnable::run);
     }
 
-    /** Answers all questions, even those that follow. The silent voter gives no term. */
+    /** Answers all requests, even those that follow. The silent voter gives no term. */
     void answerAll(String silent) {
       for (int i = 0; i < asked.size(); i++) {
         asked.get(i).answer().complete(asked.get(i).address().equals(silent) ? -1 : term);
       }
     }
 
-    /** Answers the first open question to the address. */
+    /** Answers the first open request to the address. */
     void answer(String address, long answeredTerm) {
       for (Asked question : asked) {
         if (question.address().equals(address) && !question.answer().isDone()) {
@@ -92,7 +92,7 @@ final class LeaderConfirmationTest {
   }
 
   @Test
-  void returnsTheCommitIndexFromTheTimeOfTheQuestion() {
+  void returnsTheCommitIndexFromTheTimeOfTheRequest() {
     CompletableFuture<OptionalLong> index = confirmation.confirm();
     voters.committed = 200;
     voters.answer("a2", 5);
@@ -100,7 +100,7 @@ final class LeaderConfirmationTest {
   }
 
   @Test
-  void laterQuestionsShareTheNextRound() {
+  void laterRequestsShareTheNextRound() {
     CompletableFuture<OptionalLong> first = confirmation.confirm();
     voters.committed = 150;
     CompletableFuture<OptionalLong> second = confirmation.confirm();

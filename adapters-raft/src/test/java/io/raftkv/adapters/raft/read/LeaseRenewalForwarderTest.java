@@ -36,13 +36,13 @@ final class LeaseRenewalForwarderTest {
   }
 
   /**
-   * A version without leases cannot read the question, and the call fails.
+   * A version without leases cannot read the request, and the call fails.
    *
    * @param format the newest format that the leader can read; 0 if it is not known yet
    */
   @ParameterizedTest
   @CsvSource({"0, NO_LEADER", "1, UPGRADING", "2, NO_LEADER"})
-  void leaderWithoutAnswerIsToldByItsVersion(int format, Refusal why) {
+  void refusalForASilentLeaderDependsOnItsVersion(int format, Refusal why) {
     LocalIdentity identity = mock();
     when(identity.clusterId()).thenReturn(CLUSTER);
     when(identity.member()).thenReturn(format == 0 ? MEMBER : MEMBER.withPeer("n2", peer(format)));

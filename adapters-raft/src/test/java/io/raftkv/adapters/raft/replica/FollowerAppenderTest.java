@@ -29,7 +29,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** An entry whose answer is lost is sent again, even if no later entry follows. */
+/** An entry whose response is lost is sent again, even if no later entry follows. */
 final class FollowerAppenderTest {
   private static final long ENTRY = 5;
 
@@ -79,7 +79,7 @@ final class FollowerAppenderTest {
         .newAppendEntriesRequest(anyLong(), anyBoolean());
   }
 
-  /** Lets the sender's thread do one round of its work. */
+  /** Lets the appender's thread do one round of its work. */
   private void runOnce() throws Exception {
     doReturn(true).doReturn(false).when(sender).isRunning();
     sender.run();

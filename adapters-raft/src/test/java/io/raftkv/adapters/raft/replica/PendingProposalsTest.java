@@ -20,7 +20,7 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.Test;
 
-/** The log reveals the fate of batches that Ratis no longer answers. */
+/** The log reveals the outcome of batches that Ratis no longer answers. */
 final class PendingProposalsTest {
   private static final Command ANY = new Command.Delete(Key.of("k"), Precondition.NONE);
 

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Raft's messages reach the replica of their group in an order that it can bear, and its answers
+ * Raft's messages reach the replica of their group in an order that it can bear, and its responses
  * leave the node only when they are true.
  */
 final class RaftRpcHandlerTest {

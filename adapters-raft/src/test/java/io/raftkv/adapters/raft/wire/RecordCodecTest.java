@@ -152,7 +152,7 @@ final class RecordCodecTest {
     assertEquals(List.copyOf(shapes), Files.readAllLines(file), "run with -Draftkv.rewrite=true");
   }
 
-  /** Notes the shape of the type and of all that it contains. Fails if one has no form. */
+  /** Notes the shape of the type and of all that it contains. Fails if one has no codec. */
   private void walk(Type type) {
     if (!seen.add(type)) {
       return;

@@ -23,7 +23,7 @@ import java.io.InputStream;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Routes below {@code /admin}, for copies of the whole state and for its history. */
+/** Routes below {@code /admin}: snapshots, backups, compaction and revision bumps. */
 public final class AdminRoutes {
   /** The most downloads of backups at once. Each holds a file open while its client reads. */
   static final int BACKUPS_MAX = 4;
@@ -82,7 +82,7 @@ public final class AdminRoutes {
     }
   }
 
-  /** Makes revisions go on far above those of a store from which clients move here. */
+  /** Bumps the revision far above those of a store from which clients move here. */
   public static void leapAhead(HttpCall call) {
     AuthResponses.refuseConditions(call);
     KeyDetailRoutes.parseBody(

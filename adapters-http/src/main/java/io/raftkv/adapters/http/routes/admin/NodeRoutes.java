@@ -21,7 +21,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** Routes that show the state of the node. */
+/**
+ * Routes that show the state of the node: the overview, health, readiness, statistics and metrics.
+ */
 public final class NodeRoutes {
   /** The samples that have the label shard. Quotes within the value of a label are escaped. */
   private static final Pattern OF_ONE_SHARD = Pattern.compile("(?m)^.*[{,]shard=\".*\n");
@@ -62,7 +64,7 @@ public final class NodeRoutes {
         });
   }
 
-  /** Answers the liveness check. It fails only for faults that a restart can repair. */
+  /** Answers the liveness check. It fails only for errors that a restart can repair. */
   public void health(HttpCall call) {
     NodeStatus status = node.status();
     NodeStatus.FatalCondition ailment = status.ailment();
@@ -197,7 +199,7 @@ public final class NodeRoutes {
 
   public void metrics(HttpCall call) {
     boolean showsShards =
-        call.options().metricsAuth() // then the caller has been judged
+        call.options().metricsAuth() // then the caller has been authorized
             || entrance.showsShardMetrics(AuthHandler.credentials(call), call.origin());
     call.onWorker(
         () -> {

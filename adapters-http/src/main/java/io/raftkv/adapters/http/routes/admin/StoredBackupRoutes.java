@@ -5,7 +5,10 @@ import io.raftkv.adapters.http.message.RequestException;
 import io.raftkv.application.api.admin.Backups;
 import java.time.Instant;
 
-/** Routes of {@code /admin/backups}, for the backups in the place of {@code backup.to}. */
+/**
+ * Routes of {@code /admin/backups}, for the backups in the backup store that {@code backup.to}
+ * names.
+ */
 public final class StoredBackupRoutes {
   private final Backups backups;
 

@@ -27,7 +27,7 @@ public final class AuthResponses {
     }
   }
 
-  /** Returns the id in the path. A text that is no id gets the same answer as an unknown id. */
+  /** Returns the id in the path. A text that is no id gets the same response as an unknown id. */
   static UUID id(HttpCall call, AccessRefusal otherwise) {
     String text = PercentDecoding.utf8(call.rawKey());
     if (text != null && text.length() == 36) {
@@ -40,12 +40,12 @@ public final class AuthResponses {
     throw RequestException.of(AccountProblems.of(otherwise));
   }
 
-  /** Waits for the reply, then answers with its error or continues with its value. */
+  /** Waits for the reply, then responds with its error or continues with its value. */
   static <T> void await(HttpCall call, CompletableFuture<AccountReply<T>> reply, Consumer<T> then) {
     call.await(reply, ended -> answer(call, ended, then));
   }
 
-  /** Answers with the reply's error, or continues with its value. */
+  /** Responds with the reply's error, or continues with its value. */
   static <T> void answer(HttpCall call, AccountReply<T> reply, Consumer<T> then) {
     if (reply instanceof AccountReply.Done<T>(T value)) {
       then.accept(value);

@@ -99,7 +99,7 @@ final class RoleRoutes {
     answer(call, 200, roles.role(call.knownCaller(), name(call)));
   }
 
-  /** Returns the name in the path. A text that is no name gets the answer for an unknown role. */
+  /** Returns the name in the path. A text that is no name gets the response for an unknown role. */
   private static String name(HttpCall call) {
     String name = PercentDecoding.utf8(call.rawKey());
     if (name == null) {

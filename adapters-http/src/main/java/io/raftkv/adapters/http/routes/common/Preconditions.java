@@ -8,7 +8,10 @@ import io.undertow.util.Headers;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The conditional headers. The ETag of a key is the revision of its last write, in quotes. */
+/**
+ * Parses the conditional headers If-Match and If-None-Match. The ETag of a key is the revision of
+ * its last write, in quotes.
+ */
 public final class Preconditions {
   private static final int TAGS_MAX = 100;
 

@@ -21,7 +21,7 @@ public final class Ranges {
     }
   }
 
-  /** Returns the fault of a request that uses this word and is not an ordered transaction. */
+  /** Returns the error for a request that uses this word and is not an ordered transaction. */
   public static RequestException unordered(String word) {
     return RequestException.badRequest(
         "invalid_request",

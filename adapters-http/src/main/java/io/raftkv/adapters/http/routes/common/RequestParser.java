@@ -19,7 +19,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the parts of a request. All methods throw {@link RequestException} 400. */
+/**
+ * Parses keys, values, headers and JSON fields that several routes share. All methods throw {@link
+ * RequestException} 400.
+ */
 public final class RequestParser {
   private static final HttpString IDEMPOTENCY_KEY = new HttpString("Idempotency-Key");
 

@@ -41,8 +41,8 @@ public final class StreamedBody {
   }
 
   /**
-   * Answers the call with a body that is not in memory, and closes the body. The request's own body
-   * must have been received.
+   * Responds to the call with a body that is not in memory, and closes the body. The request's own
+   * body must have been received.
    *
    * @param length the length of the body, in bytes
    */

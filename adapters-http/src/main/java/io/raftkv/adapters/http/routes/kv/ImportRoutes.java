@@ -32,7 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Routes of {@code /import}. One tells a program what it may write, before it begins. The other
+ * Routes of {@code /import}. GET returns the limits for a program's writes, before it begins. POST
  * writes any key that one of the node's APIs would take, although its JSON is too long for a batch.
  */
 public final class ImportRoutes {

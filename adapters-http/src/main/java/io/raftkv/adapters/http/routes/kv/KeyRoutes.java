@@ -165,7 +165,7 @@ public final class KeyRoutes {
     return RequestLine.path(call.exchange()).chars().filter(c -> c == '/').count() > 3;
   }
 
-  /** Answers with the error of a failed write, or continues with the outcome. */
+  /** Responds with the error of a failed write, or continues with the outcome. */
   static void applied(HttpCall call, WriteReply reply, Consumer<Outcome> then) {
     if (reply instanceof WriteReply.Applied(Outcome outcome) && !isFailure(outcome)) {
       then.accept(outcome);

@@ -45,7 +45,7 @@ final class OperationParser {
     return each(array, name, element);
   }
 
-  /** Parses each element of an array. An error message names the element's place. */
+  /** Parses each element of an array. An error message names the element's index. */
   static <T> List<T> each(JsonNode array, String name, Function<JsonNode, T> element) {
     List<T> all = new ArrayList<>(array.size());
     for (int i = 0; i < array.size(); i++) {

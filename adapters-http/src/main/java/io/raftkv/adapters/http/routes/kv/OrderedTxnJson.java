@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Writes the results of ordered transactions as JSON. */
+/** Runs ordered transactions, and writes their results as JSON. */
 final class OrderedTxnJson {
   private final Deadlines deadlines;
 
@@ -35,7 +35,7 @@ final class OrderedTxnJson {
     this.deadlines = deadlines;
   }
 
-  /** Runs the transaction, and answers the call. */
+  /** Runs the transaction, and responds to the call. */
   void run(HttpCall call, OrderedTransaction transaction, @Nullable RequestId id) {
     Supplier<CompletableFuture<OrderedTxnReply>> run = () -> call.store().txn(transaction, id);
     ToLongFunction<OrderedTxnReply> size =

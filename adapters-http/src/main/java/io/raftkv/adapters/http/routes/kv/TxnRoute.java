@@ -87,7 +87,7 @@ public final class TxnRoute {
   }
 
   /**
-   * Answers with the results of a transaction that has been applied. Long results are written on a
+   * Responds with the results of a transaction that has been applied. Long results are written on a
    * worker.
    *
    * @param bytes the approximate length of the JSON, which the call has reserved

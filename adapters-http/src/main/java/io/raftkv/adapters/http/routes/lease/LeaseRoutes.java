@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Routes of {@code /leases}. */
+/** Routes of {@code /leases}, which grant, renew, revoke and list leases. */
 public final class LeaseRoutes {
   public static final String[] LIST_PARAMETERS = {"limit", "cursor"};
 

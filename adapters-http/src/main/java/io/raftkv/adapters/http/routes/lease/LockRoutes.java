@@ -28,7 +28,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Routes of {@code /locks}. */
+/** Routes of {@code /locks}, which acquire, release and show locks. */
 public final class LockRoutes {
   public static final String[] SHOW_PARAMETERS = {"seen", "wait"};
   public static final String[] LIST_PARAMETERS = {"prefix", "limit", "cursor"};

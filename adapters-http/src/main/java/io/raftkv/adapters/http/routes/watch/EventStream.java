@@ -51,7 +51,7 @@ final class EventStream implements Watcher {
     this.events = events;
   }
 
-  /** Answers the call with a watch, which lasts as long as its connection. */
+  /** Responds to the call with a watch, which lasts as long as its connection. */
   static void open(HttpCall call, WatchQuery query, SseEvents events) {
     if (call.exchange().getRequestMethod().equals(Methods.HEAD)) {
       head(call);

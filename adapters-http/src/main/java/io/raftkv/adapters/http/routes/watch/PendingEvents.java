@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The events of one stream that its client has not taken yet. One thread adds events, another
- * thread sends them.
+ * The server-sent events of one watch that its client has not taken yet. One thread adds events,
+ * another thread sends them.
  */
 final class PendingEvents {
   /** The number of unread bytes from which a client counts as slow and gets no further events. */
@@ -36,7 +36,7 @@ final class PendingEvents {
   }
 
   /**
-   * Returns whether there is room for another event. The answer "no" is remembered until {@link
+   * Returns whether there is room for another event. A result of false is remembered until {@link
    * #awaitsRoom} asks for it.
    */
   boolean hasRoom() {
@@ -47,7 +47,7 @@ final class PendingEvents {
     return bytes.get() < BYTES_MAX; // all may have been sent before this flag was set
   }
 
-  /** Returns whether {@link #hasRoom} has answered "no" since this method was last called. */
+  /** Returns whether {@link #hasRoom} has returned false since this method was last called. */
   boolean awaitsRoom() {
     boolean was = refused;
     if (was) {
@@ -56,7 +56,6 @@ final class PendingEvents {
     return was;
   }
 
-  /** Adds an event. */
   void add(byte[] event) {
     bytes.addAndGet(event.length);
     events.add(ByteBuffer.wrap(event));

@@ -108,7 +108,7 @@ final class RoleRoutesTest extends LockedTestCase {
   }
 
   @Test
-  void faultsNameTheirCause() throws IOException {
+  void errorsNameTheirCause() throws IOException {
     assertError(404, "role_not_found", get("/auth/roles/app", AS_ADMIN));
     String role = "{\"name\":\"app\"}";
     assertEquals(201, send("POST", "/auth/roles", role, AS_ADMIN).status());

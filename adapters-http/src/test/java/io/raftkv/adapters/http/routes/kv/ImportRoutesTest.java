@@ -43,7 +43,7 @@ final class ImportRoutesTest extends HttpTestCase {
   }
 
   @Test
-  void tellsTheLimits() throws IOException {
+  void reportsTheLimits() throws IOException {
     JsonNode limits = json(get("/import"));
     assertEquals(MIB, limits.path("max_request_size").asInt());
     assertEquals(4_096, limits.path("max_key_size").asInt());

@@ -220,7 +220,7 @@ final class ListRouteTest extends HttpTestCase {
   }
 
   @Test
-  void largeAnswersNeedTheBudgetThatAllApisShare() throws IOException {
+  void largeResponsesNeedTheBudgetThatAllApisShare() throws IOException {
     put("/keys/large", "x".repeat(500_000));
     try (Reservation other = server.answers.open(() -> {})) {
       other.force(server.answers.limitBytes());

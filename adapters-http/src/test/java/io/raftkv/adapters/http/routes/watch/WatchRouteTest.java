@@ -53,7 +53,7 @@ final class WatchRouteTest extends HttpTestCase {
   }
 
   @Test
-  void tellsProgressAsOftenAsTheClientWants() throws IOException {
+  void reportsProgressAsOftenAsTheClientWants() throws IOException {
     RawHttp stream = watch("prefix=a&progress=100ms");
     assertEquals("event: open | id: 0 | data: {\"revision\":0}", event(stream));
     assertEquals("event: progress | id: 0 | data: {\"revision\":0}", event(stream));

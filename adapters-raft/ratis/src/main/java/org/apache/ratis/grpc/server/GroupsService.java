@@ -26,13 +26,14 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * The service by which nodes send each other Raft's messages. It passes each message on to the
- * replica of its group. Ratis's own service knows one server, which holds all groups.
+ * The gRPC service through which nodes of version 0.1.0 send Raft's messages. It passes each
+ * message on to the replica of its group. Ratis's own service knows one server, which holds all
+ * groups.
  */
 public final class GroupsService extends RaftServerProtocolServiceImplBase {
   private final Groups groups;
 
-  /** The groups of this node. Safe for use by several threads. */
+  /** The groups of this node. Thread-safe. */
   public interface Groups {
     /** Returns the replica of the group; null if this node has none. */
     Replica replica(RaftGroupId group);
@@ -65,7 +66,6 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
         AppendEntriesRequestProto request);
   }
 
-  /** Creates the service for these groups. */
   public GroupsService(Groups groups) {
     this.groups = groups;
   }
@@ -103,14 +103,14 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
     return new GrpcServerProtocolService(replica::getId, (RaftServer) server);
   }
 
-  /** Refuses the request if its candidate must not get this node's vote, and returns whether. */
+  /** Refuses the request if its candidate must not get this node's vote. Returns whether it did. */
   private boolean isRefused(
       RaftRpcRequestProto request, TermIndexProto end, StreamObserver<?> answers) {
     String objection =
         groups.objectionToVote(
             ProtoUtils.toRaftGroupId(request.getRaftGroupId()), TermIndex.valueOf(end));
     if (objection != null) {
-      // The candidate treats the error like a node that does not answer.
+      // The candidate treats the error like a node that does not respond.
       answers.onError(Status.FAILED_PRECONDITION.withDescription(objection).asRuntimeException());
     }
     return objection != null;
@@ -164,7 +164,7 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
 
   /**
    * A stream of requests for the group of the first one. The stream ends with the replica that it
-   * was opened for, since Ratis gives no answer to a heartbeat that a closed server gets. For one
+   * was opened for, since Ratis gives no response to a heartbeat that a closed server gets. For one
    * thread.
    */
   private final class Requests<Q, A> implements StreamObserver<Q> {
@@ -201,7 +201,7 @@ public final class GroupsService extends RaftServerProtocolServiceImplBase {
       if (!ended) {
         requests.onNext(request);
       } else if (requests != null) {
-        requests.onError(Status.CANCELLED.asRuntimeException()); // so that no more answers come
+        requests.onError(Status.CANCELLED.asRuntimeException()); // so that no more responses come
       }
     }
 

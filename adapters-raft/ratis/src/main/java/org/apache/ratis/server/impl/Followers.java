@@ -11,8 +11,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Gives access to what a Ratis leader knows of its followers, and to its connections. This class is
- * in Ratis's package because only that package can access a leader's state. Safe for use by several
- * threads.
+ * in Ratis's package because only that package can access a leader's state. Thread-safe.
  */
 public final class Followers {
   private static final MethodHandle UPDATE_COMMIT = updateCommit();

@@ -27,7 +27,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.MetadataUtils;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/** The calls to a node of an earlier version, over gRPC. */
+/** The channel to a node of an earlier version, over gRPC. */
 public final class LegacyGrpcChannel implements PeerChannel {
   private final String address;
   private final LegacyGrpcChannels connections;
@@ -58,7 +58,7 @@ public final class LegacyGrpcChannel implements PeerChannel {
         .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Takes the single answer of a call. */
+  /** Takes the single response of a call. */
   private static final class Response<T> implements StreamObserver<T> {
     private final CompletableFuture<T> future = new CompletableFuture<>();
 
@@ -139,7 +139,7 @@ public final class LegacyGrpcChannel implements PeerChannel {
     return true; // an upgrade is short
   }
 
-  /** A stream of appends, whose answers name their requests. */
+  /** A stream of appends, whose responses name their requests. */
   private static final class Appends implements StreamObserver<AppendEntriesReplyProto> {
     private final Map<Long, CompletableFuture<AppendEntriesReplyProto>> open =
         new ConcurrentHashMap<>();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The connections of this node to nodes of earlier versions, by address. Their threads start with
- * the first one. Safe for any thread.
+ * the first one. Thread-safe.
  */
 public final class LegacyGrpcChannels implements AutoCloseable {
   /** The time after which a silent connection is tested, so that a dead peer is noticed. */

@@ -8,17 +8,17 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.MethodType;
 
-/** The two gRPC methods of the service. */
+/** The two gRPC methods that carry RaftKV's own messages to and from nodes of earlier versions. */
 public final class LegacyGrpcProtocol {
   static final String SERVICE = "raftkv.Peer";
 
   /** The largest message. It has ample room for the largest batch. */
   static final int MESSAGE_BYTES_MAX = 64 << 20;
 
-  /** A call with one question and one answer. */
+  /** A call with one request and one response. */
   public static final MethodDescriptor<byte[], byte[]> CALL = method("Call", MethodType.UNARY);
 
-  /** A question whose answer is a stream of the parts of a file. */
+  /** A request whose response is a stream of the parts of a file. */
   static final MethodDescriptor<byte[], byte[]> SNAPSHOT =
       method("Snapshot", MethodType.SERVER_STREAMING);
 

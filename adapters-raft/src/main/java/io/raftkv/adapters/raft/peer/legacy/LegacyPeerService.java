@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/** Our own messages over gRPC, for nodes of earlier versions. Safe for any thread. */
+/** Serves RaftKV's own messages over gRPC, for nodes of earlier versions. Thread-safe. */
 final class LegacyPeerService {
   private static final Logger LOG = LogManager.getLogger(LegacyPeerService.class);
   private static final int PART_BYTES = 64 * 1024;

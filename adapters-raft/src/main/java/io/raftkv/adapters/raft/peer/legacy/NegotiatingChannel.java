@@ -18,8 +18,9 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 
 /**
- * The calls to a node of any version. A node of an earlier one speaks gRPC, during an upgrade. From
- * time to time the new way is tried again, since the node may have been upgraded.
+ * A channel to a node of any version, which falls back from the framed protocol to gRPC. A node of
+ * an earlier version speaks gRPC, during an upgrade. From time to time the framed protocol is tried
+ * again, since the node may have been upgraded.
  */
 final class NegotiatingChannel implements PeerChannel {
   private static final long TRIED_AGAIN_NANOS = Duration.ofSeconds(5).toNanos();

@@ -12,8 +12,8 @@ import org.apache.ratis.thirdparty.io.grpc.stub.BlockingClientCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot of another node, read part by part as it arrives. Closing the stream early ends the
- * call, so that the other node closes its file. For one thread.
+ * The snapshot of a node of an earlier version, read from a gRPC stream as it arrives. Closing the
+ * stream early ends the call, so that the other node closes its file. For one thread.
  */
 final class SnapshotParts extends InputStream {
   private final String address;
