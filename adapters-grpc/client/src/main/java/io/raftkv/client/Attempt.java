@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A single attempt of a call, at one endpoint. It reports its end once, unless it is cancelled
- * before it begins.
+ * A single attempt of a client's call, at one endpoint. It reports its end once, unless it is
+ * cancelled before it begins.
  */
 final class Attempt<Q, R> extends ClientCall.Listener<R> {
   private final Endpoint endpoint;
@@ -24,7 +24,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
   private @Nullable ClientCall<Q, R> call;
   private boolean cancelled;
   private volatile boolean sent;
-  private boolean answering; // used, like answer, only by the thread of the call's events
+  private boolean answering; // used, like the response, only by the thread of the call's events
   private @Nullable R answer;
 
   Attempt(Endpoint endpoint, Consumer<R> answered, Consumer<AttemptFailure> failed) {
@@ -52,7 +52,6 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
     };
   }
 
-  /** Sends the request. */
   void begin(MethodDescriptor<Q, R> method, Q request, Metadata headers, long nanos) {
     lock.lock();
     try {
@@ -66,7 +65,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
       ClientCall<Q, R> begun = endpoint.channel().newCall(method, options);
       call = begun;
       begun.start(this, headers);
-      begun.request(2); // a second answer would be a fault
+      begun.request(2); // a second response would be an error
       begun.sendMessage(request);
       begun.halfClose();
     } finally {
@@ -79,7 +78,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
     return sent;
   }
 
-  /** Cancels the attempt, because nothing waits for its answer any more. */
+  /** Cancels the attempt, because nothing waits for its response any more. */
   void cancel() {
     lock.lock();
     try {

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * The reason why an attempt of a call failed.
  *
  * @param code the server's stable code, or one of {@link RaftKvException}
- * @param fromServer whether the server itself reported the fault; otherwise the network did
+ * @param fromServer whether the server itself reported the failure; otherwise the network did
  * @param maybeDone whether the attempt may have been applied, or may be applied later
  * @param pause the shortest wait that the server asks for; null if it does not ask
  * @param retryForbidden whether the server forbids a retry
@@ -44,10 +44,10 @@ record AttemptFailure(
   }
 
   /**
-   * Creates the fault of a call from its end.
+   * Creates the failure of an attempt from its status and trailers.
    *
    * @param sent whether a connection took the request
-   * @param answering whether an answer had begun
+   * @param answering whether the response had begun
    */
   static AttemptFailure of(
       String endpoint, Status status, Metadata trailers, boolean sent, boolean answering) {
@@ -66,7 +66,7 @@ record AttemptFailure(
         status.getCause());
   }
 
-  /** Creates a fault that the client itself has found. */
+  /** Creates a failure that the client itself has detected. */
   static AttemptFailure ofClient(String endpoint, String code, String message, boolean maybeDone) {
     return new AttemptFailure(
         endpoint,
@@ -176,7 +176,7 @@ record AttemptFailure(
       case UNAVAILABLE -> again && (kind != CallKind.CHANGE || !code.equals("snapshot_failed"));
       case DEADLINE_EXCEEDED, INTERNAL, UNKNOWN, CANCELLED -> again;
       case RESOURCE_EXHAUSTED -> isClusterWide();
-      case OK, // without an answer
+      case OK, // without a response
           INVALID_ARGUMENT,
           NOT_FOUND,
           ALREADY_EXISTS,
@@ -207,7 +207,7 @@ record AttemptFailure(
     return status == Status.Code.DEADLINE_EXCEEDED && !fromServer && !maybeDone;
   }
 
-  /** Returns whether other endpoints would say the same, so that asking them at once is useless. */
+  /** Returns whether other endpoints would refuse too, so that trying them at once is useless. */
   boolean isClusterWide() {
     return fromServer && (code.equals("rate_limited") || code.equals("overloaded"));
   }

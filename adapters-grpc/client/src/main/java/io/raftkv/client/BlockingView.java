@@ -1,4 +1,4 @@
 package io.raftkv.client;
 
-/** The operations of a client with a deadline of their own. */
+/** The blocking operations of a client, with another deadline than the client's default. */
 record BlockingView(AsyncKv async) implements BlockingKv {}

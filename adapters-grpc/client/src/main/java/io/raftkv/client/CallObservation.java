@@ -4,7 +4,10 @@ import io.grpc.MethodDescriptor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The reports of one call to the client's observer, whose faults never reach the call. */
+/**
+ * The reports of one call to the client's observer. Exceptions of the observer never reach the
+ * call.
+ */
 final class CallObservation {
   private static final CallObservation NONE = new CallObservation();
 
@@ -12,7 +15,6 @@ final class CallObservation {
 
   private CallObservation() {}
 
-  /** Reports the start of a call. */
   static CallObservation start(ClientSettings settings, MethodDescriptor<?, ?> method) {
     ClientObserver observer = settings.observer();
     if (observer == null) {
@@ -40,7 +42,7 @@ final class CallObservation {
     tell(call, observed -> observed.retried(code));
   }
 
-  /** Reports the end of the call, which succeeded if there is no fault. */
+  /** Reports the end of the call, which succeeded if there is no error. */
   void ended(@Nullable RaftKvException fault) {
     tell(call, fault == null ? ClientObserver.Call::succeeded : observed -> observed.failed(fault));
   }

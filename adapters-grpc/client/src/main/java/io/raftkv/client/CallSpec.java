@@ -7,12 +7,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The description of a call: its method, its request, and the meaning of its answers.
+ * The description of a call: its method, its request, and the meaning of its responses.
  *
  * @param anonymous whether the call carries no credentials
  * @param weight the number of remembered requests that a server counts for the write
  * @param request creates the request from the id of the write; called once
- * @param answer converts a successful answer to the result
+ * @param answer converts a successful response to the result
  * @param expected converts an expected refusal to the result; returns null for a failure
  */
 record CallSpec<Q extends MessageLite, R, T extends @Nullable Object>(

@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A factory of the channels to endpoints. */
+/** A factory of the client's gRPC channels to servers. */
 final class Channels {
   /**
    * The prefix of an endpoint in this process. The name of the server follows, without host and
@@ -25,7 +25,7 @@ final class Channels {
    */
   static final String IN_PROCESS = "in-process:";
 
-  /** The longest wait for the answer to a ping. */
+  /** The longest wait for the response to a ping. */
   private static final long PING_SECONDS = 5;
 
   private static final int METADATA_BYTES_MAX = 64 << 10;

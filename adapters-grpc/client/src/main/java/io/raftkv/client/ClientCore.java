@@ -9,7 +9,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** The parts that all calls of a client share. Thread-safe. */
+/**
+ * The state that all calls of a client share: settings, threads, endpoints and login. Thread-safe.
+ */
 final class ClientCore {
   private static final int WAITING_WRITES_MAX = 10_000;
   private static final long CLOSE_SECONDS_MAX = 5;
@@ -71,7 +73,7 @@ final class ClientCore {
 
   /**
    * Returns the headers of a call. The future fails with an {@link IllegalStateException} if the
-   * credentials are unusable, or with the fault of the login.
+   * credentials are unusable, or with the error of the login.
    */
   CompletableFuture<Metadata> headers() {
     CredentialSource credentials = settings.credentials();
@@ -102,7 +104,6 @@ final class ClientCore {
     return true;
   }
 
-  /** Returns the request id of a write. */
   RequestId requestId(long sequence) {
     return RequestId.newBuilder().setClient(clientId).setSequence(sequence).build();
   }

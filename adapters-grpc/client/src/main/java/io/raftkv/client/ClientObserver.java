@@ -10,7 +10,10 @@ public interface ClientObserver {
     /** Reports that an attempt failed with a {@link RaftKvException#code}, and another follows. */
     void retried(String code);
 
-    /** Reports that the call got its answer, be it that a condition failed, or a watch's close. */
+    /**
+     * Reports that the call got a response, even that a condition failed, or that a watch was
+     * closed.
+     */
     void succeeded();
 
     /** Reports that the call failed. */

@@ -2,7 +2,7 @@ package io.raftkv.client;
 
 /**
  * A condition of an {@link OrderedTransaction}, which every key of a range must meet. If the range
- * has no key, the condition judges a key that does not exist, as a {@link Comparison} does.
+ * has no key, the condition evaluates a key that does not exist, as a {@link Comparison} does.
  * Immutable.
  *
  * @param operand the property to compare, with the expected value

@@ -12,16 +12,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A node at the address that it advertises. From the client's network the address may lead nowhere,
- * or to another store. So each connection gets calls and credentials only after a health check has
- * shown the node's tag. Thread-safe.
+ * The client's direct connection to a node, at the address that the node advertises. From the
+ * client's network the address may lead nowhere, or to another store. So each connection gets calls
+ * and credentials only after a health check has shown the node's tag. Thread-safe.
  */
 final class DirectNode {
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
   private static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int DOUBLINGS_MAX = 5;
 
-  /** The standard health check. Only the headers of its answer matter. */
+  /** The standard health check. Only the headers of its response matter. */
   static final MethodDescriptor<Empty, Empty> CHECK =
       MethodDescriptor.newBuilder(
               ProtoUtils.marshaller(Empty.getDefaultInstance()),

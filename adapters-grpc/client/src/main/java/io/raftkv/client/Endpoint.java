@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A server that the client can ask. Thread-safe. */
+/** A server that the client can call, with its gRPC channel. Thread-safe. */
 final class Endpoint {
   /** The shortest time between two attempts to reconnect. */
   private static final long RECONNECT_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -34,12 +34,12 @@ final class Endpoint {
     return name;
   }
 
-  /** Takes the headers of a response. */
+  /** Records the node's tag from the headers of a response. */
   void heard(Metadata headers) {
     tag = headers.get(NODE);
   }
 
-  /** Returns the tag of the node that has answered last; null unless its store has shards. */
+  /** Returns the tag of the node that responded last; null unless its store has shards. */
   @Nullable String tag() {
     return tag;
   }

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All endpoints of a client, and the current one. Any endpoint answers any call, so the client
- * stays with the current one until it fails. Thread-safe.
+ * All endpoints of a client, and the current one. Any endpoint serves any call, so the client stays
+ * with the current one until it fails. Thread-safe.
  */
 final class Endpoints {
   private final List<Endpoint> all;

@@ -8,8 +8,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A factory of exceptions. Their messages say what happened, whether a write may have been applied,
- * and what to do next.
+ * A factory of the client's exceptions. Their messages say what happened, whether a write may have
+ * been applied, and what to do next.
  */
 final class Exceptions {
   /** The version of the server that has all methods. Earlier builds lack some. */
@@ -21,7 +21,7 @@ final class Exceptions {
    * The attempts of a failed call.
    *
    * @param attempts the number of all attempts
-   * @param faults the faults of the last attempts
+   * @param faults the failures of the last attempts
    */
   record Report(int attempts, List<AttemptFailure> faults, @Nullable String requestId) {
     static final Report NONE = new Report(0, List.of(), null);
@@ -59,7 +59,7 @@ final class Exceptions {
         last == null ? null : last.cause());
   }
 
-  /** Returns the number of attempts, and what each endpoint said last. */
+  /** Returns the number of attempts, and the last error of each endpoint. */
   private static String attemptsText(Report report, String why) {
     StringBuilder text = new StringBuilder();
     if (report.attempts() > 0) {

@@ -5,15 +5,15 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 
-/** The last faults of a call's attempts. Not thread-safe. */
+/** The last failures of a call's attempts. Not thread-safe. */
 final class FailureHistory {
   private static final int KEPT = 16;
 
   private final Deque<AttemptFailure> faults = new ArrayDeque<>();
 
   /**
-   * Adds a fault, and returns the fault that best explains the failure: the previous one of the
-   * endpoint, if time ran out before the attempt was sent.
+   * Adds a failure, and returns the failure that best explains what went wrong. If time ran out
+   * before the attempt was sent, that is the endpoint's previous failure.
    */
   AttemptFailure add(AttemptFailure fault) {
     if (fault.hasExpiredUnsent()) {
@@ -32,7 +32,7 @@ final class FailureHistory {
     return fault;
   }
 
-  /** Returns the faults, the latest last. */
+  /** Returns the failures, the latest last. */
   List<AttemptFailure> all() {
     return List.copyOf(faults);
   }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.Executor;
 
 /**
- * The program's interceptors as one. The first is the outermost.
+ * The application's gRPC interceptors, combined into one. The first is the outermost.
  *
  * @param callbacks the executor of the channel's events
  */

@@ -37,7 +37,7 @@ public final class LeaderElection {
     return lock.acquire(ByteSequence.utf8(value), Duration.ofNanos(Long.MAX_VALUE)).orElseThrow();
   }
 
-  /** Stands as {@link #campaign} does, but gives up after this time. */
+  /** Campaigns as {@link #campaign} does, but gives up after this time. */
   public Optional<HeldLock> tryCampaign(String value, Duration patience) {
     return lock.acquire(ByteSequence.utf8(value), patience);
   }

@@ -34,7 +34,7 @@ final class LeaseRenewals {
     this.core = core;
   }
 
-  /** Renews the lease, which is told the result. */
+  /** Renews the lease, and reports the result to it. */
   void add(Lease lease, long patienceNanos) {
     boolean first;
     lock.lock();

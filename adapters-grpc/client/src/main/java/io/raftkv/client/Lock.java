@@ -101,8 +101,8 @@ public final class Lock {
   }
 
   /**
-   * Waits in one short request, so that a server that fails meanwhile is soon replaced. The place
-   * in the queue is kept between two requests.
+   * Waits in one short request, so that a server that fails meanwhile is soon replaced. The
+   * position in the queue is kept between two requests.
    */
   private Optional<Contender> ask(Lease lease, ByteSequence value, long nanosLeft) {
     long most =

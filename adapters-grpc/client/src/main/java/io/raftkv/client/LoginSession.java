@@ -126,7 +126,7 @@ final class LoginSession {
   }
 
   /**
-   * Returns whether servers refused the login. Other faults lie in the network or the servers'
+   * Returns whether servers refused the login. Other errors come from the network or the servers'
    * state.
    */
   static boolean isRefusal(Throwable fault) {

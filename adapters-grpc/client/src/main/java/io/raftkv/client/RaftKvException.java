@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
  * the client.
  *
  * <p>{@link #outcome} tells whether a failed write may have been applied. {@link #code} is stable
- * and meant for programs. The codes of the server are listed in {@code docs/java-client.md}. The
- * client adds these: {@value #UNREACHABLE}, {@value #CONNECTION_LOST}, {@value #DEADLINE_EXCEEDED},
- * {@value #CLOSED}, {@value #INTERRUPTED}, {@value #CANCELLED}, {@value #REQUEST_TOO_LARGE},
- * {@value #RESPONSE_TOO_LARGE}, {@value #TOO_MANY_WRITES}, {@value #CREDENTIALS_FAILED}, {@value
- * #LISTENER_FAILED}, {@value #INTERCEPTOR_FAILED}.
+ * and meant for programs. The section "Errors" of {@code docs/http-api.md} explains the server's
+ * codes. The client adds these: {@value #UNREACHABLE}, {@value #CONNECTION_LOST}, {@value
+ * #DEADLINE_EXCEEDED}, {@value #CLOSED}, {@value #INTERRUPTED}, {@value #CANCELLED}, {@value
+ * #REQUEST_TOO_LARGE}, {@value #RESPONSE_TOO_LARGE}, {@value #TOO_MANY_WRITES}, {@value
+ * #CREDENTIALS_FAILED}, {@value #LISTENER_FAILED}, {@value #INTERCEPTOR_FAILED}.
  */
 public final class RaftKvException extends RuntimeException {
   /** No endpoint accepted a connection. */

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * call is under way.
  *
  * <p>Once an attempt may have been applied, the outcome of the call is unknown, until a server
- * answers a later attempt. That server recognises the write by its request id and returns the first
- * outcome.
+ * responds to a later attempt. That server recognises the write by its request id and returns the
+ * first outcome.
  */
 final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
     extends CompletableFuture<T> implements ClientCore.Pending {
@@ -58,7 +58,6 @@ final class RetriedCall<Q extends MessageLite, R, T extends @Nullable Object>
         spec.kind() == CallKind.WRITE ? core.window().place(spec.weight(), this::admitted) : null;
   }
 
-  /** Starts a call. */
   static <Q extends MessageLite, R, T extends @Nullable Object> CompletableFuture<T> start(
       ClientCore core, CallSpec<Q, R, T> spec, Duration deadline) {
     RetriedCall<Q, R, T> call = new RetriedCall<>(core, spec, deadline);

@@ -24,11 +24,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses a node of the key's shard for calls about one key. Any node answers any call, so no call
- * waits for the routes, and a wrong route costs only a hop. Thread-safe.
+ * Routes the client's calls about one key to a node of the key's shard. Any node serves any call,
+ * so no call waits for the routes, and a wrong route costs only a hop. Thread-safe.
  */
 final class Router {
-  /** The age at which routes that are in use are asked for again. */
+  /** The age at which routes that are in use are refreshed. */
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /** The pause after a request for routes has failed. */
@@ -156,7 +156,7 @@ final class Router {
     }
   }
 
-  /** Avoids a node for a while after a fault that another node may not have. */
+  /** Avoids a node for a while after a failure that another node may not have. */
   void failed(Endpoint endpoint, AttemptFailure fault) {
     for (DirectNode node : nodes.values()) {
       if (node.endpoint.equals(endpoint) && !fault.isClusterWide()) {

@@ -10,7 +10,7 @@ interface SignalSink {
    * Takes a signal, without blocking.
    *
    * @param taken the callback for the end of the work on the signal. It gets null if the next
-   *     signal may come, or the fault that ends the watch
+   *     signal may come, or the error that ends the watch
    * @throws java.util.concurrent.RejectedExecutionException if an executor refuses the work, which
    *     ends the watch
    */

@@ -7,7 +7,7 @@ import java.util.Optional;
  * The result of a transaction. Immutable.
  *
  * @param revision the revision of the store that the transaction made; if it wrote nothing, the
- *     revision at which the comparisons were judged
+ *     revision at which the comparisons were evaluated
  * @param succeeded whether all comparisons held
  * @param results the results of the applied operations, in their order
  */

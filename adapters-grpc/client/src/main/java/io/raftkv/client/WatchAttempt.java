@@ -8,7 +8,7 @@ import io.raftkv.protocol.v1.KVGrpc;
 import io.raftkv.protocol.v1.WatchRequest;
 import io.raftkv.protocol.v1.WatchResponse;
 
-/** A single stream of a watch. It reads the next response only on request. */
+/** A single gRPC stream of a client's watch. It reads the next response only on request. */
 final class WatchAttempt extends ClientCall.Listener<WatchResponse> {
   private final WatchSession session;
   private final Endpoint endpoint;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The position of a watch in the history of the store. It decides what to request next, and which
- * responses are news. Not thread-safe.
+ * responses are new. Not thread-safe.
  */
 final class WatchPosition {
   private final WatchQuery query;
@@ -58,7 +58,7 @@ final class WatchPosition {
     token = "";
   }
 
-  /** Returns the signal for a response, or null if the response is no news. */
+  /** Returns the signal for a response, or null if the response has nothing new. */
   @Nullable WatchSignal signal(WatchResponse response) {
     if (response.getUpdateCase() != WatchResponse.UpdateCase.UPDATE_NOT_SET) {
       if (!token.isEmpty() || !response.getResumeToken().isEmpty()) {

@@ -92,7 +92,7 @@ public final class WatchQuery {
   /**
    * Returns a copy that starts again with the current keys if changes were lost. The watch then
    * reports {@link WatchSignal.Compacted} and {@link WatchSignal.Initial}. Without this setting,
-   * the watch ends with the fault {@code compacted}.
+   * the watch ends with the error {@code compacted}.
    */
   public WatchQuery restarting() {
     return new WatchQuery(range, startRevision, types, initial, previous, true, progressInterval);

@@ -52,7 +52,6 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     this.position = new WatchPosition(query);
   }
 
-  /** Starts a watch. */
   static WatchSession start(ClientCore core, WatchQuery query, SignalSink sink) {
     WatchSession session = new WatchSession(core, query, sink);
     if (core.register(session)) {
@@ -109,7 +108,7 @@ final class WatchSession implements WatchHandle, ClientCore.Pending {
     connectAfter(pause);
   }
 
-  /** Returns whether the login failed only because no server could answer it. */
+  /** Returns whether the login failed only because no server could respond. */
   private boolean isTransient(Throwable fault) {
     return core.isLogin() && !LoginSession.isRefusal(fault) && !core.isClosed();
   }

@@ -49,7 +49,7 @@ public sealed interface WatchSignal {
 
   /**
    * Changes were lost, because the store does not keep them any more. The watch now ends with the
-   * fault {@code compacted}. With {@link WatchQuery#restarting}, it continues with {@link Initial}
+   * error {@code compacted}. With {@link WatchQuery#restarting}, it continues with {@link Initial}
    * instead.
    *
    * @param resumeRevision the first revision that was not reported

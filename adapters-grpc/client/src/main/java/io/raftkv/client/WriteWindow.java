@@ -33,7 +33,7 @@ final class WriteWindow {
     this.waitingMax = waitingMax;
   }
 
-  /** The place of a write in the window, or in the queue for it. */
+  /** The slot of a write in the window, or in the queue for it. */
   final class Place {
     private final int weight;
     private final Runnable admitted;
@@ -56,7 +56,7 @@ final class WriteWindow {
     }
 
     /**
-     * Gives up the place, because the write has ended or will not be sent. Admits waiting writes,
+     * Gives up the slot, because the write has ended or will not be sent. Admits waiting writes,
      * whose callbacks run on this thread.
      */
     void leave() {
@@ -79,7 +79,7 @@ final class WriteWindow {
   }
 
   /**
-   * Creates the place of a write, which does not ask for admission yet.
+   * Creates the slot of a write, which does not request admission yet.
    *
    * @param admitted the callback for a write that had to wait
    */
@@ -87,7 +87,7 @@ final class WriteWindow {
     return new Place(weight, admitted);
   }
 
-  /** The answer to a write that asks for admission. */
+  /** The result of a write's request for admission. */
   enum Admission {
     /** The write has its number. Its callback does not run. */
     NOW,
@@ -97,7 +97,7 @@ final class WriteWindow {
     REFUSED
   }
 
-  /** Asks for the admission of a write. */
+  /** Requests the admission of a write. */
   Admission enter(Place place) {
     lock.lock();
     try {

@@ -150,7 +150,6 @@ public final class GrpcEndpoint {
     return server.connections();
   }
 
-  /** Returns the listening address. */
   public InetSocketAddress address() {
     return server.address();
   }

@@ -40,7 +40,7 @@ final class BadServerTest {
     return "127.0.0.1:" + socket.getLocalPort();
   }
 
-  /** The system accepts the connections of a stopped process, which then never says anything. */
+  /** The system accepts the connections of a stopped process, which then never responds. */
   @Test
   void aStoppedServerLeavesTimeForTheOthers() throws Exception {
     try (RealServer server = new RealServer();
@@ -105,7 +105,8 @@ final class BadServerTest {
       for (int i = 0; i < CLIENTS; i++) {
         try (RaftKvClient client =
             RaftKvClient.connect(Channels.IN_PROCESS + name, healthy.endpoint())) {
-          healthy.failNext(i % 2); // then the stranger is asked, and the healthy server again
+          healthy.failNext(
+              i % 2); // then the foreign server is called, and the healthy server again
           assertEquals(i + 1, client.put("k", "" + i).version());
           try (WatchCursor watch = client.watch(WatchQuery.key("k").from(1))) {
             assertTrue(watch.next(Duration.ofSeconds(10)).isPresent());
@@ -118,7 +119,7 @@ final class BadServerTest {
   }
 
   @Test
-  void aClientOfStrangersAloneFailsAtOnce() throws Exception {
+  void aClientWithOnlyForeignServersFailsAtOnce() throws Exception {
     String name = "stranger-" + UUID.randomUUID();
     Server stranger = stranger(name, Status.Code.UNIMPLEMENTED);
     try (RaftKvClient client = RaftKvClient.connect(Channels.IN_PROCESS + name)) {

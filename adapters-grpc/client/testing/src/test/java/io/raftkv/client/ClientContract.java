@@ -178,7 +178,7 @@ abstract class ClientContract extends LeaseContract {
   }
 
   @Test
-  void faultsHaveTheServersCode() {
+  void errorsHaveTheServersCode() {
     RaftKvClient client = client();
     client.put("a", "1");
     RaftKvException future =

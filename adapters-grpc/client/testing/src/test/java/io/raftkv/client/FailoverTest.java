@@ -86,7 +86,7 @@ final class FailoverTest {
   @Test
   void anUnreachableEndpointIsSkipped() throws Exception {
     String gone = "127.0.0.1:" + LoopbackPort.next();
-    for (int i = 0; i < 4; i++) { // either may be asked first
+    for (int i = 0; i < 4; i++) { // either may be called first
       try (RaftKvClient client =
           RaftKvClient.connect(gone, "localhost:" + open().address().getPort())) {
         client.put("k" + i, "1");

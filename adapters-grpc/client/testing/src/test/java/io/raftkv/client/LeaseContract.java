@@ -161,7 +161,7 @@ abstract class LeaseContract extends LockContract {
   }
 
   @Test
-  void aPageTellsTheNumberOfAllKeys() {
+  void aPageReportsTheNumberOfAllKeys() {
     RaftKvClient client = client();
     for (int i = 0; i < 5; i++) {
       client.put("k/" + i, "v");
@@ -172,7 +172,7 @@ abstract class LeaseContract extends LockContract {
   }
 
   @Test
-  void aWatchTellsTheEntriesBefore() throws Exception {
+  void aWatchReportsPreviousEntries() throws Exception {
     RaftKvClient client = client();
     client.put("a", "1");
     try (WatchCursor cursor = client.watch(WatchQuery.key("a").from(1).withPrevious())) {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Checks that a lease renews itself, and that it tells in time when it is lost. */
+/** Checks that a lease renews itself, and that it reports in time when it is lost. */
 final class LeaseTest {
   private static final Duration SHORT = Duration.ofSeconds(1);
 

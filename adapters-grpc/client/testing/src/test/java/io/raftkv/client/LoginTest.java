@@ -185,7 +185,7 @@ final class LoginTest {
   void aLoginUsesAnotherServerIfOneIsGone() throws Exception {
     open();
     RealServer.stop(endpoints.removeFirst());
-    for (int i = 0; i < 5; i++) { // either may be asked first
+    for (int i = 0; i < 5; i++) { // either may be called first
       try (RaftKvClient client = builder(PASSWORD).build()) {
         assertTrue(client.put("k", "v").version() > 0);
       }

@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Waiting for conditions that are about to come true. */
+/** Waits in tests until a condition holds. */
 final class Polling {
   private static final long SECONDS_MAX = 20;
 

@@ -33,7 +33,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The real services over one store, with an endpoint for each call of {@link #open}. */
+/**
+ * A test fixture: the real gRPC services over one store, with an endpoint for each call of {@link
+ * #open}.
+ */
 final class RealServer implements AutoCloseable {
   static final int HISTORY_REVISIONS = 50;
 

@@ -20,7 +20,7 @@ import io.raftkv.domain.access.Denial;
 
 /**
  * Passes gRPC calls through the {@link AdmissionControl}. Reads the credentials, and translates the
- * entrance's answers. The caller must be known before more than the call's head is read. {@link
+ * decisions. The caller must be known before more than the call's headers are read. {@link
  * ReauthorizingListener} checks the caller's rights when the request is complete. Thread-safe.
  */
 public final class AuthInterceptor implements ServerInterceptor {

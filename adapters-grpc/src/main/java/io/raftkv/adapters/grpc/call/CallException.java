@@ -4,7 +4,10 @@ import io.raftkv.adapters.grpc.server.GrpcRemedies;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Problems;
 
-/** An error that becomes the response. It has no stack trace, since no code is at fault. */
+/**
+ * An error of RaftKV's gRPC API that is sent to the client. It has no stack trace, since it
+ * indicates no bug.
+ */
 public final class CallException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -5,7 +5,8 @@ import io.raftkv.application.api.admin.Cluster.ChangeReply;
 import io.raftkv.application.problem.ClusterProblems;
 
 /**
- * Helpers for changes of the cluster, shared by both services. Methods throw {@link CallException}.
+ * Helpers for changes of the cluster, shared by {@code raftkv.v1} and the legacy service. Methods
+ * throw {@link CallException}.
  */
 public final class ClusterCalls {
   /** The text for people who sent an invalid node id. */

@@ -12,7 +12,10 @@ import io.raftkv.domain.key.Value;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Converts fields that several services have in common. Methods throw {@link CallException}. */
+/**
+ * Converts message fields that several gRPC services have in common. Methods throw {@link
+ * CallException}.
+ */
 public final class Fields {
   private Fields() {}
 

@@ -12,7 +12,9 @@ import io.raftkv.protocol.v1.LockGrpc;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The table of the methods on the gRPC port. Methods that are missing here are refused. */
+/**
+ * The action that each method on the gRPC port requires. Methods that are missing here are refused.
+ */
 public final class MethodRules {
   private static final Set<String> PUBLIC_SERVICES =
       Set.of(

@@ -10,9 +10,9 @@ import io.raftkv.application.admission.Admission;
 import io.raftkv.application.problem.Problem;
 
 /**
- * A call whose caller was identified when the call's head arrived. Its message may arrive much
- * later. So the caller is checked again when the request is complete, and only then does the
- * handler act. Used by one thread at a time, as gRPC guarantees.
+ * The listener of a call whose caller was identified when the headers arrived. The message may
+ * arrive much later. So the caller is checked again when the request is complete, and only then
+ * does the handler act. Used by one thread at a time, as gRPC guarantees.
  */
 final class ReauthorizingListener<Q, R> extends ServerCall.Listener<Q> {
   private final ServerCall<Q, R> call;

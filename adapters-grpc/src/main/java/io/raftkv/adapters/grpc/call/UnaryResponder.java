@@ -24,7 +24,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The response to one call. For one thread at a time. A client that has gone causes no error. */
+/**
+ * Sends the response or the error of one unary gRPC call. For one thread at a time. A client that
+ * has gone causes no error.
+ */
 public final class UnaryResponder<R> {
   private final ServerCallStreamObserver<R> client;
 
@@ -35,7 +38,7 @@ public final class UnaryResponder<R> {
     this.client.setOnCancelHandler(() -> {}); // otherwise responses to cancelled calls throw
   }
 
-  /** Handles a call, and answers with an error if the handler throws. */
+  /** Handles a call, and responds with an error if the handler throws. */
   public static <R> void handle(StreamObserver<R> client, Consumer<UnaryResponder<R>> handler) {
     UnaryResponder<R> answer = new UnaryResponder<>(client);
     answer.guarded(() -> handler.accept(answer));
@@ -98,7 +101,7 @@ public final class UnaryResponder<R> {
     };
   }
 
-  /** Starts a stream that sends its own messages. Answers with an error if the request is bad. */
+  /** Starts a stream that sends its own messages. Responds with an error if the request is bad. */
   public static <R> void openStream(StreamObserver<R> client, Runnable start) {
     try {
       start.run();
@@ -124,7 +127,7 @@ public final class UnaryResponder<R> {
       handler.run();
     } catch (CallException fault) {
       fail(fault.problem());
-    } catch (RuntimeException | Error fault) { // nothing else would answer on this thread
+    } catch (RuntimeException | Error fault) { // nothing else would respond on this thread
       failInternally(fault);
     }
   }

@@ -249,7 +249,7 @@ public final class LegacyKvService extends KVStoreGrpc.KVStoreImplBase {
                 }));
   }
 
-  /** Creates the fault of a swap. Its text names the version, since old clients show only texts. */
+  /** Creates the error of a swap. Its text names the version, since old clients show only texts. */
   private static CallException mismatch(long expected, long current, Problem problem) {
     String text =
         current == 0

@@ -111,7 +111,8 @@ public final class CallMemory implements ServerInterceptor {
       isAnswered = true;
       if (isGone) {
         reservation.close();
-        super.close(Status.CANCELLED, trailers); // gRPC logs a success without a message as a fault
+        super.close(
+            Status.CANCELLED, trailers); // gRPC logs a success without a message as an error
       } else if (isRefused) {
         StatusRuntimeException error = errors.apply(Problems.noMemoryForAnswer());
         super.close(error.getStatus(), Objects.requireNonNullElse(error.getTrailers(), trailers));

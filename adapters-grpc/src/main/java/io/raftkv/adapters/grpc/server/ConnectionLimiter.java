@@ -8,17 +8,17 @@ import io.raftkv.application.admission.ConnectionLimit;
 import java.util.Set;
 
 /**
- * Refuses connections beyond a limit, because gRPC has no such limit. The gate comes before Netty's
- * own handler of accepted connections.
+ * Refuses gRPC connections beyond a limit, because gRPC has no such limit. The limiter comes before
+ * Netty's own handler of accepted connections.
  */
 final class ConnectionLimiter extends ChannelInboundHandlerAdapter {
-  /** The place of an admitted connection. */
+  /** The slot of an admitted connection. */
   static final AttributeKey<ConnectionLimit.Slot> PLACE = AttributeKey.valueOf("raftkv.place");
 
   private final ConnectionLimit limit;
   private final Set<Channel> open;
 
-  /** Creates a gate that keeps the set of open connections up to date. */
+  /** Creates a limiter that keeps the set of open connections up to date. */
   ConnectionLimiter(ConnectionLimit limit, Set<Channel> open) {
     this.open = open;
     this.limit = limit;

@@ -11,14 +11,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Queues the events of a call until its handler is known. Thread-safe. */
+/** Queues the events of a gRPC call until its handler is known. Thread-safe. */
 public final class DeferredListener<Q> extends ServerCall.Listener<Q> {
   private final ServerCall<Q, ?> call;
   // Guarded by itself.
   private final Queue<Consumer<ServerCall.Listener<Q>>> queued = new ArrayDeque<>();
   private volatile ServerCall.@Nullable Listener<Q> handler;
 
-  /** Creates a listener that queues all events of the call. */
   public DeferredListener(ServerCall<Q, ?> call) {
     this.call = call;
   }
@@ -47,7 +46,7 @@ public final class DeferredListener<Q> extends ServerCall.Listener<Q> {
     try {
       call.close(answer, new Metadata());
     } catch (IllegalStateException closed) {
-      // The handler has answered already.
+      // The handler has responded already.
     }
   }
 

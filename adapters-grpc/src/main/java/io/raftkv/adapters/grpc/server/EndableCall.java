@@ -6,8 +6,8 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 
 /**
- * A call that any thread may close without its handler. Whatever is sent afterwards is dropped.
- * Thread-safe.
+ * A gRPC call that any thread may close without its handler. Whatever is sent afterwards is
+ * dropped. Thread-safe.
  */
 public final class EndableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
   private boolean ended; // guarded by this

@@ -1,6 +1,6 @@
 package io.raftkv.adapters.grpc.server;
 
-/** An observer of finished calls. Called on many threads: must not block or throw. */
+/** An observer of finished gRPC calls. Called on many threads: must not block or throw. */
 @FunctionalInterface
 public interface GrpcObserver {
   /**
@@ -8,7 +8,7 @@ public interface GrpcObserver {
    *
    * @param method the full name, such as {@code /kvstore.KVStore/Get}
    * @param code the name of the gRPC status, such as {@code OK}
-   * @param nanos the time from the call's head to its end
+   * @param nanos the time from the call's headers to its end
    */
   void call(String method, String code, long nanos);
 }

@@ -4,7 +4,7 @@ import io.raftkv.application.admission.ServerTls;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings and limits of the endpoint.
+ * Settings and limits of a gRPC port.
  *
  * @param host the name or address to bind; empty for all of the machine's addresses
  * @param port the port, or 0 for any free port

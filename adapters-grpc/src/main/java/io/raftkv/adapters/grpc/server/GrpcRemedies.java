@@ -3,7 +3,10 @@ package io.raftkv.adapters.grpc.server;
 import io.raftkv.application.problem.Problem;
 import io.raftkv.application.problem.Remedy;
 
-/** The remedies of problems, in the words of the gRPC API. */
+/**
+ * Translates the remedy of a problem, its advice on what to do next, into the terms of the gRPC
+ * API.
+ */
 public final class GrpcRemedies {
   private GrpcRemedies() {}
 

@@ -135,7 +135,6 @@ public final class GrpcServer {
     return sockets.limit();
   }
 
-  /** Returns the listening address. */
   public InetSocketAddress address() {
     return (InetSocketAddress) server.getListenSockets().getFirst();
   }

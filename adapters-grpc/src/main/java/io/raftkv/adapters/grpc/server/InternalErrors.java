@@ -8,7 +8,7 @@ import org.apache.logging.log4j.CloseableThreadContext;
 import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
-/** Answers and logs calls that fail because of an error in the server. */
+/** Logs errors of the server in gRPC calls, and converts them to the status INTERNAL. */
 public final class InternalErrors {
   private static final Logger LOG = LogManager.getLogger(InternalErrors.class);
 

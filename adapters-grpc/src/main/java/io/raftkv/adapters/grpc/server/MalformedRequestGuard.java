@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Answers malformed request messages with an error of the client. gRPC itself parses messages where
- * no interceptor can catch the exception. It would report an error of the server, and log a stack
+ * Refuses malformed request messages with INVALID_ARGUMENT. gRPC itself parses messages where no
+ * interceptor can catch the exception. It would report an error of the server, and log a stack
  * trace for each such request.
  */
 final class MalformedRequestGuard {
@@ -105,7 +105,7 @@ final class MalformedRequestGuard {
 
     @Override
     public void onHalfClose() {
-      if (!refused) { // otherwise the handler would answer a second time
+      if (!refused) { // otherwise the handler would respond a second time
         super.onHalfClose();
       }
     }

@@ -24,8 +24,8 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * Gives each call its id, and reports its end to the observer. Calls are logged at debug level, and
- * slow calls as warnings.
+ * Gives each gRPC call its id, and reports its end to the observer. Calls are logged at debug
+ * level, and slow calls as warnings.
  */
 public final class MetricsInterceptor implements ServerInterceptor {
   /** The ids under which logs know the call. */
@@ -44,7 +44,7 @@ public final class MetricsInterceptor implements ServerInterceptor {
   private final RequestIds ids = new RequestIds(ThreadLocalRandom.current());
 
   /**
-   * Creates a meter that has seen no call.
+   * Creates the interceptor of one server.
    *
    * @param lasting whether the calls of a method, given by its full name, may take long without
    *     being slow. Streams always may

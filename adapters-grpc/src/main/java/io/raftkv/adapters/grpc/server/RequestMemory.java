@@ -109,7 +109,7 @@ public final class RequestMemory extends ServerStreamTracer.Factory implements S
     };
   }
 
-  /** The current message of a call. That of a short call counts until the call has ended. */
+  /** The current message of a call. The message of a short call counts until the call has ended. */
   private final class Request extends ServerStreamTracer {
     private final ByteBudget.Share share = budget.newShare();
     private volatile @Nullable ServerCall<?, ?> call;

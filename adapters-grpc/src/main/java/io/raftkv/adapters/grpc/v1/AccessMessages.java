@@ -131,13 +131,13 @@ final class AccessMessages {
         : Scope.of(scopes.stream().map(bytes -> Key.wrap(bytes.toByteArray())).toList());
   }
 
-  /** Parses an id. A text that is no id gets the same answer as an unknown id. */
+  /** Parses an id. A text that is no id gets the same error as an unknown id. */
   static UUID id(String text, AccessRefusal otherwise) {
     if (text.length() == 36) {
       try {
         return UUID.fromString(text);
       } catch (IllegalArgumentException _) {
-        // answered below, like an unknown id
+        // refused below, like an unknown id
       }
     }
     throw new CallException(AccountProblems.of(otherwise));

@@ -19,15 +19,15 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A client's stream of renewals. Several requests are worked on at once, and answered in their
- * order. The caller's rights are checked again at each request, since the stream may last for days.
- * Thread-safe.
+ * A client's stream of lease renewals. Several requests are worked on at once, and answered in
+ * their order. The caller's rights are checked again at each request, since the stream may last for
+ * days. Thread-safe.
  */
 final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
   /** The most leases of a request. */
   private static final int LEASES_MAX = 1_000;
 
-  /** The most requests that are read before their answers are sent. */
+  /** The most requests that are read before their responses are sent. */
   private static final int UNANSWERED_MAX = 16;
 
   private final ServerCallStreamObserver<KeepAliveResponse> client;
@@ -45,7 +45,7 @@ final class KeepAliveStream implements StreamObserver<KeepAliveRequest> {
     this.client = client;
   }
 
-  /** Opens the stream, which then asks for requests as fast as the client takes the answers. */
+  /** Opens the stream, which then asks for requests as fast as the client takes the responses. */
   static KeepAliveStream open(
       Admission.Granted admission, StreamObserver<KeepAliveResponse> observer) {
     ServerCallStreamObserver<KeepAliveResponse> client =

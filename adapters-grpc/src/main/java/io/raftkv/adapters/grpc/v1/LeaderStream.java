@@ -12,7 +12,10 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.protocol.v1.ObserveResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the leaders of an election. A slow client gets the newest one when it is ready again. */
+/**
+ * The stream of an Observe call, which sends the leaders of an election. A slow client gets the
+ * newest one when it is ready again.
+ */
 final class LeaderStream {
   private final Locks locks;
   private final Key name;

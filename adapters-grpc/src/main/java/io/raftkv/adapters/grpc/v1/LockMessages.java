@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The parts that the services of locks and elections share. */
+/** The conversions and helpers that the Lock and LeaderElection services share. */
 public record LockMessages(int maxKeyBytes) {
   Locks locks() {
     return AuthInterceptor.ADMISSION.get().locks();
@@ -82,11 +82,10 @@ public record LockMessages(int maxKeyBytes) {
 
   /** Begins a request. */
   interface Start<T> {
-    /** Returns the request. */
     Locks.Pending<T> begin();
   }
 
-  /** Answers with the result of a request, which ends if the client cancels the call. */
+  /** Responds with the result of a request, which ends if the client cancels the call. */
   static <T, R> void respond(StreamObserver<R> client, Start<T> start, Function<T, R> response) {
     UnaryResponder.handle(
         client,

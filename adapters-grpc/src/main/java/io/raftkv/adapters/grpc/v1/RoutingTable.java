@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tells clients which nodes have which keys. While there are shards, each response names its node
- * in a header. So clients know when to ask, and whether an address leads to the node that they
- * expect. Thread-safe.
+ * in a header. So clients know when to request routes, and whether an address leads to the node
+ * that they expect. Thread-safe.
  */
 public final class RoutingTable implements ServerInterceptor {
   static final Metadata.Key<String> NODE =

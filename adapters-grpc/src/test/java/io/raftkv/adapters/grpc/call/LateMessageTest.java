@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks calls whose credential is valid when the head arrives, and invalid when the message
+ * Checks calls whose credential is valid when the headers arrive, and invalid when the message
  * arrives.
  */
 final class LateMessageTest {
@@ -89,7 +89,7 @@ final class LateMessageTest {
     return (Caller.Known) assertInstanceOf(AuthReply.Admitted.class, reply).caller();
   }
 
-  /** A call of which the server has read only the head. */
+  /** A call of which the server has read only the headers. */
   private final class Held<Q, R> extends ClientCall.Listener<R> {
     private final CompletableFuture<Status> ended = new CompletableFuture<>();
     private final ClientCall<Q, R> call;
@@ -97,7 +97,7 @@ final class LateMessageTest {
 
     Held(MethodDescriptor<Q, R> method) throws InterruptedException {
       this.method = method;
-      // For a method with one message, gRPC would send the head only together with the message.
+      // For a method with one message, gRPC would send the headers only together with the message.
       MethodDescriptor<Q, R> streamed =
           method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
       call =

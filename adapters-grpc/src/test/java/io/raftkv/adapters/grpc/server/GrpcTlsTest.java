@@ -62,7 +62,7 @@ final class GrpcTlsTest {
     return calls;
   }
 
-  /** Opens a new connection, for a client that trusts this authority. */
+  /** Opens a new connection, for a client that trusts this CA. */
   private ManagedChannel channel(ServedCalls calls, TestCa trusted, @Nullable TestIdentity own)
       throws IOException {
     SslContextBuilder builder =

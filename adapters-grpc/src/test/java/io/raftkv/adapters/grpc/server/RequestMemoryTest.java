@@ -130,7 +130,7 @@ final class RequestMemoryTest {
           HealthCheckRequest.newBuilder()
               .setUnknownFields(UnknownFieldSet.newBuilder().addField(99, padding.build()).build());
       assertTrue(HealthGrpc.newBlockingStub(served.channel).watch(padded.build()).hasNext());
-      // The connection's thread has left the watch's handler once it answers another call.
+      // The connection's thread has left the watch's handler once it responds to another call.
       var _ = kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build());
       assertEquals(0, served.requests.taken());
     }

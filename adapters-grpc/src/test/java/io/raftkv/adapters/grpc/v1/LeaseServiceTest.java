@@ -231,7 +231,8 @@ final class LeaseServiceTest {
   }
 
   /**
-   * The caller is judged at each renewal, because a stream may be older than a change of rights.
+   * The caller is authorized at each renewal, because a stream may be older than a change of
+   * rights.
    */
   @Test
   void aStreamNeedsAValidCredentialAtEachRenewal() throws Exception {

@@ -211,7 +211,7 @@ final class OrderedTxnTest {
   }
 
   @Test
-  void aPageTellsTheNumberOfAllKeysOnRequest() {
+  void aPageReportsTheNumberOfAllKeysOnRequest() {
     RangeRequest.Builder request = RangeRequest.newBuilder().setRange(prefix("a/")).setLimit(1);
     assertFalse(client.range(request.build()).hasTotal());
     RangeResponse page = client.range(request.setCount(true).build());

@@ -6,12 +6,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The remembered outcomes of each client's latest writes. Not thread-safe. */
+/**
+ * The fake store's table for idempotent writes: the outcomes of each client's latest writes. Not
+ * thread-safe.
+ */
 final class FakeClientTable {
   private static final int REQUESTS_PER_CLIENT = 128;
 
   private static final class Remembered {
-    private final TreeMap<Long, Object> outcomes = new TreeMap<>(); // a response or a fault
+    private final TreeMap<Long, Object> outcomes = new TreeMap<>(); // a response or a refusal
     private long forgotten;
   }
 

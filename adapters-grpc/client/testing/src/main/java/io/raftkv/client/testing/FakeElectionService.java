@@ -7,7 +7,7 @@ import io.raftkv.protocol.v1.LeaderElectionGrpc;
 import io.raftkv.protocol.v1.ProclaimRequest;
 import io.raftkv.protocol.v1.ProclaimResponse;
 
-/** The calls of the client about elections, in front of the fake store. Thread-safe. */
+/** The fake server's LeaderElection service. Thread-safe. */
 final class FakeElectionService extends LeaderElectionGrpc.LeaderElectionImplBase {
   private final FakeServices services;
 

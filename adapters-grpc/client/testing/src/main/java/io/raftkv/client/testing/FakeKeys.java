@@ -14,7 +14,10 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** All versions of all keys, and the changes of each revision. Not thread-safe. */
+/**
+ * The fake store's key space: all versions of all keys, and the changes of each revision. Not
+ * thread-safe.
+ */
 final class FakeKeys {
   /** A version of a key, or its deletion. */
   record Stored(

@@ -16,7 +16,8 @@ import io.raftkv.protocol.v1.RevokeLeaseRequest;
 import io.raftkv.protocol.v1.RevokeLeaseResponse;
 
 /**
- * The service of leases in front of the fake store. It fails as its neighbour does. Thread-safe.
+ * The fake server's Lease service. It shares the injected faults of {@link FakeServices}.
+ * Thread-safe.
  */
 final class FakeLeaseService extends LeaseGrpc.LeaseImplBase {
   private final FakeServices services;

@@ -9,7 +9,7 @@ import io.raftkv.protocol.v1.LockResponse;
 import io.raftkv.protocol.v1.UnlockRequest;
 import io.raftkv.protocol.v1.UnlockResponse;
 
-/** The service of locks in front of the fake store. Thread-safe. */
+/** The fake server's Lock service. Thread-safe. */
 final class FakeLockService extends LockGrpc.LockImplBase {
   private final FakeServices services;
 

@@ -20,8 +20,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * A run of an ordered transaction in the fake store. All comparisons are judged and all writes are
- * checked before the first write.
+ * A run of an ordered transaction in the fake store. All comparisons are evaluated and all writes
+ * are checked before the first write.
  */
 final class FakeOrderedTxn {
   private static final int LIST_MAX = 128;

@@ -8,7 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import java.util.Map;
 
-/** A refusal, with the codes and messages of the real services. */
+/** The fake server's refusal of a request, with the codes and messages of the real services. */
 final class FakeRefusal extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final Metadata.Key<com.google.rpc.Status> DETAILS =
@@ -127,12 +127,12 @@ final class FakeRefusal extends RuntimeException {
         Map.of());
   }
 
-  /** Returns the fault of a lost connection, without details from the server. */
+  /** Returns the error of a lost connection, without details from the server. */
   static StatusRuntimeException lost() {
     return Status.UNAVAILABLE.withDescription("the connection was lost").asRuntimeException();
   }
 
-  /** Returns the fault as the client receives it. */
+  /** Returns the refusal as the client receives it. */
   StatusRuntimeException exception() {
     return exception;
   }

@@ -32,7 +32,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The service in front of the fake store, which fails on demand. Thread-safe. */
+/**
+ * The fake server's KV service, which fails on demand. It also guards the store for the other fake
+ * services. Thread-safe.
+ */
 final class FakeServices extends KVGrpc.KVImplBase {
   private final ReentrantLock lock = new ReentrantLock(); // guards the fields below
   private final FakeStore store = new FakeStore();
@@ -67,7 +70,7 @@ final class FakeServices extends KVGrpc.KVImplBase {
     }
   }
 
-  /** Answers a call at once or later, as {@link FakeWait} describes. */
+  /** Responds to a call at once or later, as {@link FakeWait} describes. */
   <R> void await(
       StreamObserver<R> client,
       long millis,

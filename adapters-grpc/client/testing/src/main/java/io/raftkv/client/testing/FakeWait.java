@@ -4,7 +4,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A call that waits until the store has an answer for it. Not thread-safe. */
+/** A call to the fake server that waits until the store has a response for it. Not thread-safe. */
 final class FakeWait<R> {
   private final ServerCallStreamObserver<R> client;
   private final long endsAt;
@@ -15,8 +15,8 @@ final class FakeWait<R> {
    * Creates a call.
    *
    * @param millis how long to wait at most, in real time
-   * @param answer returns the answer, or null if there is none yet
-   * @param late returns the answer of a wait that was too long
+   * @param answer returns the response, or null if there is none yet
+   * @param late returns the response after a timeout
    */
   FakeWait(
       ServerCallStreamObserver<R> client,
@@ -29,7 +29,7 @@ final class FakeWait<R> {
     this.late = late;
   }
 
-  /** Answers the call if that is possible now. Returns whether the call has ended. */
+  /** Responds if that is possible now. Returns whether the call has ended. */
   boolean settle() {
     if (client.isCancelled()) {
       return true;

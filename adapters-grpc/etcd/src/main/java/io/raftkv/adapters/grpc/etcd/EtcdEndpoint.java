@@ -42,10 +42,13 @@ import org.jspecify.annotations.Nullable;
  * stopped once; {@link #look} is for one thread at a time.
  */
 public final class EtcdEndpoint {
-  /** The name under which nodes tell each other the address of this API. */
+  /** The name under which nodes advertise the address of this API. */
   public static final String API = EtcdClusterService.API;
 
-  /** The size that a request may have beyond the largest accepted one, to be refused politely. */
+  /**
+   * The size that a request may have beyond the largest accepted one, to be refused with etcd's
+   * error.
+   */
   private static final int EXCESS_BYTES = 1 << 19;
 
   private final GrpcServer server;
@@ -126,7 +129,6 @@ public final class EtcdEndpoint {
     return server.connections();
   }
 
-  /** Returns the listening address. */
   public InetSocketAddress address() {
     return server.address();
   }

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Leases, locks, elections and snapshots, as clients of etcd rely on them. */
+/** Tests etcd's services for leases, locks, elections and snapshots. */
 final class ServicesTest {
   private ServedEtcd served;
 

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A file of bbolt, the database in which etcd keeps its data. It is laid out first and then written
- * from its beginning to its end, so it need not fit into memory.
+ * A writer of files for bbolt, the database in which etcd keeps its data. A file is laid out first
+ * and then written from its beginning to its end, so it need not fit into memory.
  *
  * <p>Format: https://github.com/etcd-io/bbolt, version 2, little-endian. The file consists of
  * pages. A page has its number, its kind, the number of its elements, and the number of pages that

@@ -27,9 +27,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
-/** The members of the cluster, which clients use as their list of servers. */
+/**
+ * etcd's Cluster service, on RaftKV's members. Clients use the members as their list of servers.
+ */
 public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
-  /** The name under which nodes tell each other the address of this API. */
+  /** The name under which nodes advertise the address of this API. */
   public static final String API = "etcd";
 
   private final ResponseHeaders heads;
@@ -149,7 +151,7 @@ public final class EtcdClusterService extends ClusterGrpc.ClusterImplBase {
     refuse(client, "there are no learners: each member votes");
   }
 
-  /** Answers a caller who may change the cluster, but not in this way. */
+  /** Refuses a change that RaftKV does not support, once the caller is authorized. */
   static <R> void refuse(StreamObserver<R> client, String reason) {
     EtcdResponder.of(
         client,

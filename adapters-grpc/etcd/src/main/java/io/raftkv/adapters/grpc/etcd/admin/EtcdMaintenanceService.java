@@ -37,7 +37,10 @@ import io.raftkv.protocol.etcd.StatusResponse;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** The status of a node, its alarms, and copies of the whole store. */
+/**
+ * etcd's Maintenance service: the status of a node, its alarms, and hashes and snapshots of the
+ * whole store.
+ */
 public final class EtcdMaintenanceService extends MaintenanceGrpc.MaintenanceImplBase {
   /** The compaction of a hash that covers only the newest version of each key. */
   private static final long NO_COMPACTION = -1;

@@ -30,7 +30,9 @@ import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 
-/** Reads of all keys at one revision. */
+/**
+ * Reads of all keys at one revision, for the hashes and snapshots of etcd's Maintenance service.
+ */
 public final class FullScan {
   private final ResponseHeaders heads;
   private final Executor scans;

@@ -67,7 +67,7 @@ final class SnapshotFile {
     return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(number).rewind());
   }
 
-  /** Returns the name of a version: its revision, and its position among the keys of that. */
+  /** Returns the bbolt key of a version: its revision, and its position within that revision. */
   private static ByteString revision(long revision, long position) {
     return ByteString.copyFrom(
         ByteBuffer.allocate(2 * Long.BYTES + 1)

@@ -11,7 +11,10 @@ import java.util.Iterator;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a snapshot as fast as the client reads it, and its SHA-256 at the end. Thread-safe. */
+/**
+ * The stream of etcd's Snapshot call. It sends the file as fast as the client reads, and its
+ * SHA-256 at the end. Thread-safe.
+ */
 final class SnapshotStream {
   private static final int PART_BYTES = 64 << 10;
 

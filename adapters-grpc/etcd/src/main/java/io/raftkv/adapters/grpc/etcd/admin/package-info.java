@@ -1,3 +1,3 @@
-/** The services Cluster and Maintenance, with snapshots in etcd's format. */
+/** etcd's Cluster and Maintenance services, with snapshots in etcd's format. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.grpc.etcd.admin;

@@ -8,7 +8,7 @@ import io.raftkv.domain.key.Key;
 import io.raftkv.domain.key.KeyRange;
 import org.jspecify.annotations.Nullable;
 
-/** Converts the permissions of roles. */
+/** Converts the permissions of roles to and from etcd's messages. */
 final class AuthMessages {
   /** The end of a range without an upper bound. */
   static final ByteString TO_THE_END = ByteString.copyFrom(new byte[1]);

@@ -7,7 +7,7 @@ import io.raftkv.application.api.auth.AccountReply;
 import io.raftkv.application.problem.AccountProblems;
 import io.raftkv.domain.access.AccessRefusal;
 
-/** The errors of requests about users and roles. */
+/** etcd's errors for requests about users and roles. */
 final class EtcdAuthErrors {
   static final Status NO_ROLE_NAME = invalid("role name is empty");
   static final Status NO_PERMISSION = invalid("permission not given");

@@ -60,7 +60,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Users, named roles, logins, and the switch of access control, as clients of etcd know them. */
+/** etcd's Auth service, on RaftKV's users, named roles and sessions. */
 public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
   /** The permission that etcd shows for the role root, which allows everything. */
   private static final Permission EVERYTHING =
@@ -81,7 +81,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
     this.roles = useCases.roles();
   }
 
-  /** Answers admins only, as etcd does, once credentials are demanded. */
+  /** Responds to admins only once authentication is enabled, as etcd does. */
   @Override
   public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> client) {
     EtcdResponder.of(
@@ -118,7 +118,7 @@ public final class EtcdAuthService extends AuthGrpc.AuthImplBase {
         : response;
   }
 
-  /** Answers with the response, or with the error of the reply. */
+  /** Sends the response, or the error of the reply. */
   private <T, R extends Message> void answer(
       StreamObserver<R> client,
       Function<Caller, CompletableFuture<AccountReply<T>>> request,

@@ -1,3 +1,3 @@
-/** The service Auth. */
+/** etcd's Auth service. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.grpc.etcd.auth;

@@ -15,11 +15,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sender of a call. Each complete message passes the {@link AdmissionControl} once more,
- * because it can arrive much later than the head of its call.
+ * The credentials, origin and required action of a call to etcd's API. Each complete message passes
+ * the {@link AdmissionControl} once more, because it can arrive much later than the call's headers.
  */
 public final class CallContext {
-  /** The sender of the current call. Set for each call. */
+  /** The context of the current call. Set for each call. */
   public static final Context.Key<CallContext> CURRENT = Context.key("visit");
 
   /**
@@ -37,9 +37,10 @@ public final class CallContext {
   private final Admission.@Nullable Granted known;
 
   /**
-   * Creates the sender of a call.
+   * Creates the context of a call.
    *
-   * @param known the answer to the head of the call; null if each message is judged by itself
+   * @param known the admission that was granted for the call's headers; null if each message is
+   *     authorized separately
    */
   CallContext(
       AdmissionControl entrance,
@@ -73,7 +74,7 @@ public final class CallContext {
     return origin;
   }
 
-  /** Identifies the caller by the head of a call. */
+  /** Identifies the caller by the headers of a call. */
   Admission identify() {
     return entrance.identify(credentials, origin, action, method);
   }
@@ -85,7 +86,10 @@ public final class CallContext {
         : null;
   }
 
-  /** Admits a complete message, and passes the answer on. It may follow on another thread. */
+  /**
+   * Admits a complete message, and passes the result to a callback, which may run on another
+   * thread.
+   */
   public void enter(Consumer<Admission.Granted> granted, Consumer<Status> refused) {
     answer(
         known == null ? entrance.admit(credentials, origin, action, method) : known.confirm(),

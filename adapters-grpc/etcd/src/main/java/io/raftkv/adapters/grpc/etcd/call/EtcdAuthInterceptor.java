@@ -25,10 +25,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Passes calls through the {@link AdmissionControl}. The caller must be known before the message is
- * read. Only streams of requests are open to everybody, since etcd answers each of their requests
- * by itself. After a start, calls wait until the node has caught up, since the revisions in its
- * headers would go back otherwise. Thread-safe.
+ * Passes calls to etcd's API through the {@link AdmissionControl}. The caller must be known before
+ * the message is read. Only streams of requests are open to everybody, since etcd responds to each
+ * of their requests by itself. After a start, calls wait until the node has caught up, since the
+ * revisions in its headers would go back otherwise. Thread-safe.
  */
 public final class EtcdAuthInterceptor implements ServerInterceptor {
   /** The token, as clients send it over gRPC. Over HTTP they use {@code authorization}. */
@@ -58,7 +58,7 @@ public final class EtcdAuthInterceptor implements ServerInterceptor {
     if (needsLeader && cluster.leadership().leaderId() == null) {
       return refuse(call, EtcdErrors.NO_LEADER);
     }
-    // Only the answers about members have no revision in their headers.
+    // Only the responses about members have no revision in their headers.
     if (hasCaughtUp
         || ClusterGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
       return admit(call, headers, next, needsLeader);

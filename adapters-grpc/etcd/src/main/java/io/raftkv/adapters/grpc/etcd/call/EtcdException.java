@@ -2,7 +2,10 @@ package io.raftkv.adapters.grpc.etcd.call;
 
 import io.grpc.Status;
 
-/** An error that becomes the response. It has no stack trace, since no code is at fault. */
+/**
+ * An error of etcd's API that is sent to the client. It has no stack trace, since it indicates no
+ * bug.
+ */
 public final class EtcdException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

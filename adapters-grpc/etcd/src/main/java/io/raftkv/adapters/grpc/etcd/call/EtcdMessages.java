@@ -9,7 +9,7 @@ import io.raftkv.domain.mvcc.KeyEntry;
 import io.raftkv.domain.mvcc.VersionedValue;
 import io.raftkv.protocol.etcd.KeyValue;
 
-/** Conversion of keys, ranges and values. */
+/** Converts keys, ranges and values to and from etcd's messages. */
 public final class EtcdMessages {
   /** The end of a range that has no upper bound. */
   private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});

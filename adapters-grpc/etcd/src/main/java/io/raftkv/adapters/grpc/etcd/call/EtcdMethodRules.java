@@ -12,7 +12,9 @@ import io.raftkv.protocol.etcd.MaintenanceGrpc;
 import io.raftkv.protocol.etcd.WatchGrpc;
 import java.util.Set;
 
-/** The table of the methods of etcd's API. Methods that are missing here are refused. */
+/**
+ * The action that each method of etcd's API requires. Methods that are missing here are refused.
+ */
 public final class EtcdMethodRules {
 
   /** Methods that read all keys which the caller sees, and nothing else. */
@@ -47,7 +49,7 @@ public final class EtcdMethodRules {
     table.require(
         Action.READ_KEYS,
         KVGrpc.getRangeMethod(),
-        KVGrpc.getTxnMethod(), // which may only read; the store judges its writes
+        KVGrpc.getTxnMethod(), // which may only read; the store authorizes its writes
         KVGrpc.getRangeStreamMethod(),
         LeaseGrpc.getLeaseTimeToLiveMethod(),
         LeaseGrpc.getLeaseLeasesMethod(),
@@ -108,7 +110,7 @@ public final class EtcdMethodRules {
         AuthGrpc.getRoleDeleteMethod(),
         AuthGrpc.getRoleGrantPermissionMethod(),
         AuthGrpc.getRoleRevokePermissionMethod());
-    // Users may look at themselves and at their roles.
+    // Users may read their own account and their roles.
     table.require(Action.OWN_ACCOUNT, AuthGrpc.getUserGetMethod(), AuthGrpc.getRoleGetMethod());
   }
 

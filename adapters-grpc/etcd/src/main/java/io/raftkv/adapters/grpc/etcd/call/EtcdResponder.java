@@ -13,14 +13,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** The response to one call. */
+/** Runs a unary call of etcd's API: admits the caller, and sends the response or the error. */
 public final class EtcdResponder {
   private EtcdResponder() {}
 
   /** Makes the response for a caller who was admitted. May throw an {@link EtcdException}. */
   public interface Work<R> extends Function<Admission.Granted, CompletableFuture<R>> {}
 
-  /** Admits the caller of the current call, and answers with the result of the work. */
+  /** Admits the caller of the current call, and responds with the result of the work. */
   public static <R> void of(StreamObserver<R> observer, Work<R> work) {
     ServerCallStreamObserver<R> client = (ServerCallStreamObserver<R>) observer;
     client.setOnCancelHandler(() -> {}); // otherwise responses to cancelled calls throw
@@ -67,7 +67,7 @@ public final class EtcdResponder {
             });
   }
 
-  /** Returns the status for an error; logs it unless it is an answer to the client. */
+  /** Returns the status for an error; logs it unless it is meant for the client. */
   public static Status statusOf(Throwable fault) {
     return InternalErrors.unwrap(fault) instanceof EtcdException known
         ? known.status()

@@ -28,11 +28,11 @@ public final class ReadYourWrites {
 
   private final LongSupplier applied;
   private final AtomicLong acknowledged = new AtomicLong();
-  private volatile long settled; // the last revision that nobody needs to wait for any more
-  private volatile boolean isKnown; // whether the group has told its revision since the start
+  private volatile long settled; // the last revision that needs no more waiting
+  private volatile boolean isKnown; // whether the group has reported its revision since the start
 
   /**
-   * Creates the writes of one group.
+   * Creates the tracker for one group.
    *
    * @param applied returns a revision that local reads of the group have surely reached
    */
@@ -70,7 +70,7 @@ public final class ReadYourWrites {
     return whenCurrent(store, range).thenRun(() -> settled = awaited);
   }
 
-  /** Asks the group of the range for its revision. Without an answer, the last one stays. */
+  /** Requests the revision of the range's group. Without a response, the last revision stays. */
   CompletableFuture<Void> refresh(
       KeyValueStore store, KeyRange range, ReadConsistency consistency) {
     return store
@@ -81,8 +81,9 @@ public final class ReadYourWrites {
   }
 
   /**
-   * Asks the group of the range for its revision, unless it has told one since this node started.
-   * Fails without an answer, since a header would have a lower revision than before the start.
+   * Requests the revision of the range's group, unless the group has reported one since this node
+   * started. Fails without a response, since a header would have a lower revision than before the
+   * start.
    */
   CompletableFuture<Void> whenKnown(KeyValueStore store, KeyRange range) {
     return isKnown

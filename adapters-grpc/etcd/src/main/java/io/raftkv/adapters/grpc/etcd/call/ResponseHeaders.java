@@ -22,8 +22,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 /**
- * The headers of responses. A revision of etcd is ours plus one, because an empty store of etcd is
- * at revision 1. Each shard counts its own revisions, and has headers of its own. Thread-safe.
+ * A factory of the headers in etcd's responses. A revision of etcd is ours plus one, because an
+ * empty store of etcd is at revision 1. Each shard counts its own revisions, and has headers of its
+ * own. Thread-safe.
  */
 public final class ResponseHeaders {
   /** The time for which a term is taken as current. Each call would otherwise ask Raft for it. */
@@ -74,7 +75,7 @@ public final class ResponseHeaders {
                 .orElse(CallerShards.FIRST));
   }
 
-  /** Returns the headers for answers to the caller that are about no key. */
+  /** Returns the headers for responses to the caller that are about no key. */
   public ResponseHeaders of(Admission.Granted caller) {
     CallerShards tenancy = caller.tenancy();
     return of(tenancy, tenancy.home());
@@ -96,7 +97,7 @@ public final class ResponseHeaders {
 
   /**
    * Returns work whose response has the current revision of the caller's shard, if the caller's
-   * keys are all in one. This is for requests that the first group answers.
+   * keys are all in one. This is for requests that the first group serves.
    */
   public <R extends Message> EtcdResponder.Work<R> atHome(
       ReadConsistency consistency, EtcdResponder.Work<R> work) {
@@ -142,7 +143,7 @@ public final class ResponseHeaders {
                         .thenApply(header -> with(made, header)));
   }
 
-  /** Returns the keys of those who hold a lock or wait for it. */
+  /** Returns the keys of a lock's holder and waiters. */
   public static KeyRange queue(ByteString name) {
     return KeyRange.prefix(name.concat(ByteString.copyFromUtf8("/")).toByteArray());
   }
@@ -175,7 +176,7 @@ public final class ResponseHeaders {
   }
 
   /**
-   * Returns the header for an answer that was made when the store was at our revision. All reads
+   * Returns the header for a response that was made when the store was at our revision. All reads
    * between two writes have the same header, as have the events of one write for many watches.
    */
   public ResponseHeader at(long revision) {
@@ -199,8 +200,8 @@ public final class ResponseHeaders {
   }
 
   /**
-   * Returns the header for an answer that is about the store as it is now. Its revision is never
-   * below that of an earlier answer.
+   * Returns the header for a response that is about the store as it is now. Its revision is never
+   * below that of an earlier response.
    */
   public ResponseHeader now() {
     return at(ownWrites.last());

@@ -13,7 +13,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Messages as JSON: 64-bit numbers are texts, bytes are Base64, and zero fields are left out. */
+/**
+ * The JSON form of etcd's messages: 64-bit numbers are strings, bytes are Base64, and zero fields
+ * are left out.
+ */
 final class EtcdJson {
   private static final JsonFormat.Printer PRINTER =
       JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();

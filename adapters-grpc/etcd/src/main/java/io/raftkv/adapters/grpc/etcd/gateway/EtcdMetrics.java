@@ -8,7 +8,7 @@ import io.raftkv.application.api.admin.StoreStatistics;
 import java.util.Locale;
 
 /**
- * The metrics of etcd by which dashboards and alerts judge a member, in Prometheus' text format.
+ * The metrics of etcd by which dashboards and alerts evaluate a member, in Prometheus' text format.
  * The HTTP API has all metrics of the node, under names of their own.
  */
 final class EtcdMetrics {

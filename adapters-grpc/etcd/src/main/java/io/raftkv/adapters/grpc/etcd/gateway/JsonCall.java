@@ -17,8 +17,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * A call whose messages are JSON over HTTP/1.1. The services cannot tell it from a call over gRPC.
- * Its listener is called by the connection's thread; the other methods may be called by any thread.
+ * A call to etcd's JSON gateway, whose messages are JSON over HTTP/1.1. The services cannot tell it
+ * from a call over gRPC. Its listener is called by the connection's thread; the other methods may
+ * be called by any thread.
  */
 final class JsonCall<Q, R> extends ServerCall<Q, R> {
   /** The size of the messages on their way to the connection's thread at which a stream waits. */
@@ -41,10 +42,12 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
 
   /** The response of a call. Its methods are called by the connection's thread. */
   interface Response {
-    /** Returns whether the client has read most of what was sent. Any thread may ask. */
+    /**
+     * Returns whether the client has read most of what was sent. Any thread may call this method.
+     */
     boolean isReady();
 
-    /** Returns an empty body. Any thread may ask. */
+    /** Returns an empty body. Any thread may call this method. */
     JsonBody newBody();
 
     /** Takes the message of a response that has just one. */
@@ -85,7 +88,7 @@ final class JsonCall<Q, R> extends ServerCall<Q, R> {
     deliver();
   }
 
-  /** Tells the listener about an event. An exception ends the call. */
+  /** Notifies the listener of an event. An exception ends the call. */
   private void tell(Consumer<ServerCall.Listener<Q>> event) {
     try {
       event.accept(listener);

@@ -40,7 +40,10 @@ import java.util.Objects;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** A connection over which a client calls methods as JSON over HTTP/1.1, one after the other. */
+/**
+ * A connection to etcd's JSON gateway, over which a client calls methods one after the other, by
+ * HTTP/1.1.
+ */
 public final class JsonConnection extends ChannelDuplexHandler {
   /** The time after which a connection without a call is closed. */
   private static final int IDLE_SECONDS = 120;

@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the requests of one connection, and counts their bodies in the node's budget. A refused
- * request goes on at once, with an {@link EtcdException} as its decoder result. Only the
- * connection's thread uses this class.
+ * Collects the HTTP requests of one connection to the JSON gateway, and counts their bodies in the
+ * node's budget. A refused request goes on at once, with an {@link EtcdException} as its decoder
+ * result. Only the connection's thread uses this class.
  */
 final class JsonRequests extends HttpObjectAggregator {
   /** The largest body. Base64 takes four bytes for three. */

@@ -13,7 +13,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The paths under which the methods are called as JSON over HTTP. */
+/** The paths of etcd's JSON gateway, and their gRPC methods. */
 final class JsonRoutes {
   private static final Map<String, MethodDescriptor<?, ?>> ROUTES = routes();
 

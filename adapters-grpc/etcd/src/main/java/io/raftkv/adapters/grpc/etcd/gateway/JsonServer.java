@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The methods that can be called as JSON, and the answers that need no method. Thread-safe. */
+/**
+ * The handlers of etcd's JSON gateway: the gRPC methods, and pages such as {@code /health}.
+ * Thread-safe.
+ */
 public final class JsonServer {
   static final String VERSION = version();
 
@@ -28,7 +31,7 @@ public final class JsonServer {
   private final UseCases useCases;
   private final boolean hasMetrics;
 
-  /** The answer to a GET request. */
+  /** The response to a GET request. */
   record Page(int status, String type, String content) {}
 
   /**

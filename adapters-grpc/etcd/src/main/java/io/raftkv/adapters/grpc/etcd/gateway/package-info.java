@@ -1,3 +1,6 @@
-/** The same services as JSON over HTTP/1.1. */
+/**
+ * etcd's JSON gateway: the same services as JSON over HTTP/1.1, and the pages for health and
+ * metrics.
+ */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.grpc.etcd.gateway;

@@ -42,7 +42,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Reads and writes of keys. */
+/** etcd's KV service, on RaftKV's store. */
 public final class EtcdKvService extends KVGrpc.KVImplBase {
 
   /**
@@ -177,7 +177,7 @@ public final class EtcdKvService extends KVGrpc.KVImplBase {
         .run(memory);
   }
 
-  /** Leads a transaction without keys to the caller's shard, by a condition that always holds. */
+  /** Routes a transaction without keys to the caller's shard, by a condition that always holds. */
   private static OrderedTransaction atHome(
       Admission.Granted caller, OrderedTransaction transaction) {
     if (caller.tenancy().home() == CallerShards.FIRST

@@ -15,7 +15,9 @@ import io.raftkv.protocol.etcd.ResponseHeader;
 import java.util.Comparator;
 import java.util.List;
 
-/** A valid request for a range: the keys to read for it, and the response to make from them. */
+/**
+ * The plan for a valid Range request of etcd: the keys to read, and the response to make from them.
+ */
 public record RangePlan(RangeRequest request, KeyRange range) {
   public static RangePlan of(RangeRequest request) {
     if (request.getSortOrder() == SortOrder.UNRECOGNIZED

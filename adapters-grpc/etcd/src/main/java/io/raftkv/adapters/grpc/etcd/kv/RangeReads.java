@@ -38,8 +38,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads of ranges. A range with a limit may get fewer keys and {@code more}. A range without one is
- * answered whole or not at all, because its clients do not look at {@code more}.
+ * Serves etcd's Range and RangeStream requests. A range with a limit may get fewer keys and {@code
+ * more}. A range without one is returned whole or not at all, because its clients do not check
+ * {@code more}.
  */
 public final class RangeReads {
   /** The size from which a response is built on a thread for scans. */
@@ -175,7 +176,9 @@ public final class RangeReads {
         memory);
   }
 
-  /** Returns the memory for copies of other nodes' keys: mostly what the own keys leave unused. */
+  /**
+   * Returns the memory for copies of other nodes' keys: mostly what this node's keys leave unused.
+   */
   private long room() {
     StoreStatistics now = statistics.get();
     long unused = Math.clamp(now.quotaBytes() - now.memoryBytes(), 0, budget.largestBytes());
@@ -193,10 +196,10 @@ public final class RangeReads {
         .run(hasShards.getAsBoolean());
   }
 
-  /** Returns the key whose read answers the request; null if a scan must answer it. */
+  /** Returns the key to read for the request; null if the request needs a scan. */
   private static @Nullable Key probe(Admission.Granted caller, RangePlan plan) {
     if (plan.range().isEmpty() && caller.tenancy().home() != CallerShards.FIRST) {
-      // The first group would answer a scan of nothing, with its own revision.
+      // The first group would serve a scan of nothing, with its own revision.
       return caller.rights().readable().parts().stream()
           .findFirst()
           .map(ReadYourWrites::anyKey)

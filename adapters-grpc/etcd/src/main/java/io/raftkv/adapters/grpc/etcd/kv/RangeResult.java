@@ -8,7 +8,7 @@ import io.raftkv.protocol.etcd.ResponseHeader;
 import java.util.List;
 
 /**
- * The content of a response for a range. It refers to the store's keys, so it takes little memory
+ * The content of etcd's Range response. It refers to the store's keys, so it takes little memory
  * until the response is built.
  *
  * @param count the number of keys in the whole range

@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Sends a range in parts, as fast as the client reads them. Thread-safe. */
+/**
+ * The stream of etcd's RangeStream call. It sends a range in parts, as fast as the client reads
+ * them. Thread-safe.
+ */
 final class RangeStream {
   /** The size at which a part is complete, in bytes. */
   private static final int PART_BYTES = 1 << 20;

@@ -11,11 +11,11 @@ import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /**
- * A scan whose result gets its memory from the budget for answers.
+ * A scan whose result gets its memory from the budget for responses.
  *
  * <p>A page of this node's own keys only refers to them, so its memory is reserved after the scan.
  * A page from another node is a copy. With shards, the scan therefore begins with a short page, and
- * reserves the memory for a longer one before it asks again.
+ * reserves the memory for a longer one before it scans again.
  *
  * @param size returns the memory for a result, in bytes
  * @param pageBytes the most memory that a copied page takes

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The run of one transaction, from its reads of past revisions to its response. */
+/** The execution of one Txn request of etcd, from its reads of past revisions to its response. */
 record TxnCall(
     ResponseHeaders heads,
     RangeReads reads,

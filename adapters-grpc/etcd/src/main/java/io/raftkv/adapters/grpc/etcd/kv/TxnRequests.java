@@ -26,8 +26,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Conversion of requests into transactions. Each operation of a request becomes one operation, so
- * that the results have the same positions.
+ * Converts etcd's Txn requests into ordered transactions. Each operation of a request becomes one
+ * operation, so that the results have the same positions.
  */
 final class TxnRequests {
   /** An operation that does nothing. */

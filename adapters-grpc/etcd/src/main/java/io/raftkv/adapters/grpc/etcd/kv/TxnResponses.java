@@ -25,8 +25,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The response of one transaction. Its size is known before it is built: the constructor selects
- * the keys, and leaves the messages to {@link #build}.
+ * The response to one Txn request of etcd. Its size is known before it is built: the constructor
+ * selects the keys, and leaves the messages to {@link #build}.
  */
 final class TxnResponses {
   private final Map<RangeRequest, RangeResult> past;
@@ -59,7 +59,6 @@ final class TxnResponses {
     return bytes;
   }
 
-  /** Returns the number of keys in the response. */
   long keys() {
     return keys;
   }

@@ -1,3 +1,3 @@
-/** The service KV: ranges, writes and transactions. */
+/** etcd's KV service: ranges, writes and transactions. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.grpc.etcd.kv;

@@ -10,8 +10,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One term of a leader, as a request names it. A lease that leads twice has the same key both
- * times, so only the key's creation revision tells the terms apart.
+ * One leadership in etcd's Election service, as a request names it; not a Raft term. A lease that
+ * leads twice has the same key both times, so only the key's creation revision tells the terms
+ * apart.
  *
  * @param token the creation revision in our numbering, or {@link Locks#ANY_TOKEN}
  */

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Elections. The leader is the first in the queue of a name, as with locks. */
+/** etcd's Election service, on RaftKV's locks. The leader is the first in the queue of a name. */
 public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
   private static final Status NO_LEADER = Status.UNKNOWN.withDescription("election: no leader");
   private static final Status NOT_LEADER = Status.UNKNOWN.withDescription("election: not leader");
@@ -181,8 +181,8 @@ public final class EtcdElectionService extends ElectionGrpc.ElectionImplBase {
   }
 
   /**
-   * Tells the leader, and again after each change, until the client goes. A slow client gets the
-   * newest leader when it is ready again. Thread-safe.
+   * Sends the leader, and again after each change, until the client disconnects. A slow client gets
+   * the newest leader when it is ready again. Thread-safe.
    */
   private final class LeaderStream {
     private final LeaderRequest request;

@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Leases. */
+/** etcd's Lease service, on RaftKV's leases. */
 public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
   /** The shortest time to live, in seconds. Clients of etcd renew after a third of it. */
   private static final long SECONDS_MIN = 2;
@@ -44,7 +44,7 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
 
   private static final int PAGE = 1_000;
 
-  /** The most renewals of a stream that are read before the client has taken their answers. */
+  /** The most renewals of a stream that are read before the client has taken their responses. */
   private static final int UNANSWERED_MAX = 1_024;
 
   private final ResponseHeaders heads;
@@ -153,7 +153,8 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
   private final class Renewals implements StreamObserver<LeaseKeepAliveRequest> {
     private final ServerCallStreamObserver<LeaseKeepAliveResponse> client;
     private final CallContext visit;
-    private final AtomicInteger answered = new AtomicInteger(); // since it asked for requests
+    private final AtomicInteger answered =
+        new AtomicInteger(); // since the stream last asked for requests
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
 
     Renewals(ServerCallStreamObserver<LeaseKeepAliveResponse> client, CallContext visit) {
@@ -292,7 +293,6 @@ public final class EtcdLeaseService extends LeaseGrpc.LeaseImplBase {
                         })));
   }
 
-  /** Returns all leases. */
   public static CompletableFuture<List<Leases.Held>> all(Leases leases) {
     return addPage(leases, 0, new ArrayList<>());
   }

@@ -25,7 +25,7 @@ import io.raftkv.protocol.etcd.UnlockResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** Locks. */
+/** etcd's Lock service, on RaftKV's locks. */
 public final class EtcdLockService extends LockGrpc.LockImplBase {
   /** The time to live of a lock whose client has no lease. Nobody renews it. */
   static final Duration WITHOUT_LEASE = Duration.ofSeconds(60);

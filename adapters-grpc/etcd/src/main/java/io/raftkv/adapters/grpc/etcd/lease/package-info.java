@@ -1,3 +1,3 @@
-/** The services Lease, Lock and Election. */
+/** etcd's Lease, Lock and Election services. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.grpc.etcd.lease;

@@ -6,7 +6,7 @@ import io.raftkv.domain.key.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings of the endpoint. The sizes of requests and keys are those of etcd.
+ * Settings of the port for etcd's API. The sizes of requests and keys are those of etcd.
  *
  * @param host the name or address to bind; empty for all of the machine's addresses
  * @param port the port, or 0 for any free port

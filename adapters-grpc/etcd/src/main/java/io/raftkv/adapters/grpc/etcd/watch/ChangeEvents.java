@@ -8,8 +8,8 @@ import io.raftkv.protocol.etcd.KeyValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the events that watches report. Thousands of watches may report the same change, one after
- * the other, so they share the message of the latest change. Thread-safe.
+ * Makes the events that etcd's Watch service reports. Thousands of watches may report the same
+ * change, one after the other, so they share the message of the latest change. Thread-safe.
  */
 final class ChangeEvents {
   private record Made(KeyChange of, Event event) {}

@@ -15,9 +15,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/** Watches. Each stream can have any number of them. */
+/** etcd's Watch service, on RaftKV's watches. Each stream can have any number of watches. */
 public final class EtcdWatchService extends WatchGrpc.WatchImplBase {
-  /** The time without a leader after which streams end whose clients asked for that. */
+  /** The time without a leader after which the streams that require a leader end. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   private final ResponseHeaders heads;

@@ -25,15 +25,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of one stream. The client's requests to create and cancel watches are answered in
- * their order. Thread-safe: requests, signals and the transport come on different threads.
+ * One stream of etcd's Watch service, with its watches. The client's requests to create and cancel
+ * watches are answered in their order. Thread-safe: requests, signals and the transport come on
+ * different threads.
  */
 final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   /** The id in responses that belong to no watch. */
   static final long NO_WATCH = -1;
 
   /**
-   * The number of requests without an answer, or with one that the client has not read, at which
+   * The number of requests without a response, or with one that the client has not read, at which
    * the stream reads no more of them.
    */
   private static final int OPEN_REQUESTS_MAX = 1024;
@@ -49,7 +50,8 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private final Queue<Reply> replies = new ArrayDeque<>();
   private final StreamProgress progress = new StreamProgress(watches.values(), this::send);
   private final SequencedSet<KeyWatch> waiting = new LinkedHashSet<>(); // for the client to read
-  private @Nullable KeyWatch resumed; // the one that has left the waiting ones, until it pauses
+  private @Nullable KeyWatch
+      resumed; // the watch that was taken from the waiting ones, until it pauses
   private int unreadReplies;
   private boolean wantsRequest = true;
   private long nextId;
@@ -57,9 +59,10 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
   private boolean halfClosed;
   private boolean ended;
 
-  /** The place of a request in the order of answers. */
+  /** The slot of a request in the order of responses. */
   static final class Reply {
-    private final List<WatchResponse> responses = new ArrayList<>(); // the first is the answer
+    private final List<WatchResponse> responses =
+        new ArrayList<>(); // the first one responds to the request
     private @Nullable KeyWatch watch; // the one that the request has created
     private volatile boolean isSent;
   }
@@ -99,7 +102,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     proceed();
   }
 
-  /** Does what has waited for the client, for an answer, or for a watch. */
+  /** Does what has waited for the client, for a response, or for a watch. */
   private void proceed() {
     if (ended) {
       return;
@@ -260,7 +263,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     }
   }
 
-  /** Returns whether the watch may send events. If not, it is told when it may. */
+  /** Returns whether the watch may send events. If not, it is notified when it may. */
   boolean isReady(KeyWatch watch) {
     return (watch.reply().isSent && client.isReady()) || !holdBack(watch);
   }
@@ -295,7 +298,7 @@ final class EtcdWatchStream implements StreamObserver<WatchRequest> {
     return collectedBytes.addAndGet(bytes);
   }
 
-  /** Cancels a watch. As in etcd, an unknown id gets no answer. */
+  /** Cancels a watch. As in etcd, an unknown id gets no response. */
   private synchronized void cancel(long id) {
     KeyWatch watch = watches.get(id);
     if (watch != null) {

@@ -42,9 +42,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch of a stream. It collects the changes that come in one go, and sends them in one
- * response: the history of a watch that begins in the past, or what several writers have done at
- * once.
+ * One watch on a stream of etcd's Watch service. It collects the changes that arrive together, and
+ * sends them in one response: the history of a watch that begins in the past, or concurrent writes.
  */
 final class KeyWatch implements Watcher {
   /** The interval of reports to watches that ask for them. */
@@ -55,10 +54,12 @@ final class KeyWatch implements Watcher {
   /** The size of events that all watches of a stream may collect before they send them. */
   private static final int COLLECTED_BYTES_MAX = 32 << 10;
 
-  /** The size from which on a response is sent in parts, if the client knows parts. */
+  /** The size from which a response is fragmented, if the client accepts fragments. */
   private static final int WHOLE_BYTES_MAX = EtcdOptions.REQUEST_BYTES_MAX + (1 << 19);
 
-  /** The size of events that a client which knows parts gets as the parts of one response. */
+  /**
+   * The size of events that a client which accepts fragments gets as the fragments of one response.
+   */
   private static final int JOINED_BYTES_MAX = 2 * WHOLE_BYTES_MAX;
 
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -169,7 +170,7 @@ final class KeyWatch implements Watcher {
                   }
                 })
             .exceptionally(
-                fault -> { // all later requests of the stream would wait for the answer
+                fault -> { // all later requests of the stream would wait for the response
                   stream.fail(InternalErrors.statusOf(fault));
                   return null;
                 });
@@ -208,7 +209,7 @@ final class KeyWatch implements Watcher {
   }
 
   /**
-   * Asks for the progress.
+   * Requests a progress report.
    *
    * @param awaitsWrites whether to wait first for the writes that this node has acknowledged
    */
@@ -305,7 +306,9 @@ final class KeyWatch implements Watcher {
     stream.paused(this);
   }
 
-  /** Sends the collected events, in parts if they are large and the client knows parts. */
+  /**
+   * Sends the collected events, in fragments if they are large and the client accepts fragments.
+   */
   private void flush() {
     if (collected.isEmpty()) {
       return;

@@ -9,18 +9,19 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The answers to a stream's requests for progress. Clients resume all watches of the stream after
- * the revision of an answer. So each watch must have sent all events up to that revision, and none
- * after it.
+ * The responses to the progress requests on one stream of etcd's Watch service. Clients resume all
+ * watches of the stream after the revision of such a response. So each watch must have sent all
+ * events up to that revision, and none after it.
  *
  * <p>In a round, all watches are asked for their progress, also those that are created meanwhile.
- * If a watch has gone beyond the least answer by the end, another round follows. That round begins
- * on the thread of the watches, so watches that are up to date all answer with the same revision.
+ * If a watch has gone beyond the lowest reported revision by the end, another round follows. That
+ * round begins on the thread of the watches, so watches that are up to date all report the same
+ * revision.
  *
  * <p>The lock of the stream guards an object of this class.
  */
 final class StreamProgress {
-  /** The greatest number of requests that wait. Further ones get no answer of their own. */
+  /** The greatest number of requests that wait. Further ones get no response of their own. */
   private static final int REQUESTS_MAX = 100;
 
   /**
@@ -91,7 +92,9 @@ final class StreamProgress {
     }
   }
 
-  /** Notes that a new watch or a slow client delays the round, which then may fail. */
+  /**
+   * Notes that a new watch or a slow client delays the round. The count of failed rounds restarts.
+   */
   void excuseRound() {
     rounds = 0;
   }

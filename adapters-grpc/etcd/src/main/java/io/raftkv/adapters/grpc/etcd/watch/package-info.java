@@ -1,3 +1,3 @@
-/** The service Watch. */
+/** etcd's Watch service. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.adapters.grpc.etcd.watch;

@@ -200,7 +200,7 @@ final class AuthTest {
   }
 
   @Test
-  void callersWithoutAValidTokenAreToldSo() {
+  void callersWithoutAValidTokenAreRefused() {
     RangeRequest range = RangeRequest.newBuilder().setKey(bytes("a")).build();
     KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(served.channel);
     assertEquals("INVALID_ARGUMENT etcdserver: user name is empty", fault(() -> kv.range(range)));

@@ -24,7 +24,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A client of a stream without a network. The test says how many responses it takes. */
+/**
+ * A test client of one of etcd's streams, without a network. The test decides how many responses it
+ * takes.
+ */
 public class ScriptedClient<Q, R> extends ServerCallStreamObserver<R> {
   /** The number of times that the server has found the client busy. */
   public final AtomicLong refusals = new AtomicLong();

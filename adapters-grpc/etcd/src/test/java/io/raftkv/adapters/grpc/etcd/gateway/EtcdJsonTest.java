@@ -115,7 +115,7 @@ final class EtcdJsonTest {
     }
   }
 
-  /** APISIX compares the status, which is no longer in the response's head, with 500. */
+  /** APISIX compares the status, which is no longer in the response's headers, with 500. */
   @Test
   void errorThatEndsAStreamHasTheStatusOfHttp() throws Exception {
     HttpRequest watch =

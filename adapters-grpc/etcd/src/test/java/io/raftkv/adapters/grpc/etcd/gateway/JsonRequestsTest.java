@@ -26,7 +26,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The memory of a connection whose client stalls, or sends requests ahead of the answers. */
+/** The memory of a connection whose client stalls, or sends requests ahead of the responses. */
 final class JsonRequestsTest {
   private static final String BODY = "{\"value\":\"" + "A".repeat(20_000) + "\"}";
   private static final String PUT =

@@ -288,7 +288,7 @@ final class KvTest {
     assertEquals(1, statusRevision());
   }
 
-  /** Writes as a follower does, which answers before it has applied the write itself. */
+  /** Writes as a follower does, which responds before it has applied the write itself. */
   private void answerBeforeApplying(String key, String value) {
     long next = served.live.store().statistics().revision() + 1;
     PutRequest request = PutRequest.newBuilder().setKey(bytes(key)).setValue(bytes(value)).build();

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Answers that exceed the node's budget for them, and its history. */
+/** Responses that exceed the node's budget for them, and its history. */
 @Timeout(120)
 final class LargeAnswersTest {
   private static final int KEYS = 40;

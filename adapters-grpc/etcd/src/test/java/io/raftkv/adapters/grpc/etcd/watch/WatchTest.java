@@ -203,7 +203,7 @@ final class WatchTest {
   }
 
   @Test
-  void aCompactedStartIsTold() throws InterruptedException {
+  void aCompactedStartIsReported() throws InterruptedException {
     put("a");
     put("a");
     put("a");
@@ -227,7 +227,7 @@ final class WatchTest {
   }
 
   @Test
-  void progressIsToldOnceForAllWatches() throws InterruptedException {
+  void progressIsReportedOnceForAllWatches() throws InterruptedException {
     create(WatchCreateRequest.newBuilder().setKey(bytes("a")));
     create(WatchCreateRequest.newBuilder().setKey(bytes("b")));
     assertEquals(0, next().getWatchId());
@@ -253,7 +253,7 @@ final class WatchTest {
    * progress as the revision of its cache, even an earlier one.
    */
   @Test
-  void progressIsNotToldBeforeTheStart() throws InterruptedException {
+  void progressIsNotReportedBeforeTheStart() throws InterruptedException {
     create(WatchCreateRequest.newBuilder().setKey(bytes("a")).setStartRevision(4));
     assertTrue(next().getCreated());
     askProgress();
