@@ -1,6 +1,6 @@
 /**
  * The configuration of a server, and what follows from it before a server runs: the TLS files, and
- * the shares of heap and connections. The server and its doctor use the same code.
+ * the budgets for heap and connections. The server and its doctor use the same code.
  */
 @org.jspecify.annotations.NullMarked
 module io.raftkv.bootstrap.config {

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /**
- * The folder with the files of all nodes.
+ * The folder with the files of all embedded nodes.
  *
  * @param temporary whether the folder is deleted at the end
  */

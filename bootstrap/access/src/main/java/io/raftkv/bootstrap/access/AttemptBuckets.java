@@ -15,10 +15,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * A limiter of attempts to log in, made of token buckets. Each attempt takes a token from the
- * bucket of its address and from the bucket of its address and user name. An attempt from an
- * unknown address also takes one from the bucket of the user name. A successful login returns its
- * tokens.
+ * A rate limiter for logins, made of token buckets. Each attempt takes a token from the bucket of
+ * its address and from the bucket of its address and user name. An attempt from an unknown address
+ * also takes one from the bucket of the user name. A successful login returns its tokens.
  *
  * <p>An address is known for a user name once that user has logged in from it, until it is unused
  * for 30 days. The machine itself is always known. Guessing at a name from elsewhere therefore does

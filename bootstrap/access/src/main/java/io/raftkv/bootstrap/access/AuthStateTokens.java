@@ -10,8 +10,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tokens that the secret in the replicated directory signs, for nodes whose configuration has none.
- * Each new demand for credentials brings a new secret, which ends all earlier tokens.
+ * Login tokens that are signed with the secret in the replicated auth state, for nodes whose
+ * configuration has no secret. Enabling authentication creates a new secret, which ends all earlier
+ * tokens.
  */
 public final class AuthStateTokens implements Tokens {
   private final Supplier<AuthState> directory;
@@ -22,7 +23,7 @@ public final class AuthStateTokens implements Tokens {
   private record Signer(AuthEnabled demand, JwtTokens tokens) {}
 
   /**
-   * Creates tokens for the directory that the supplier returns.
+   * Creates tokens for the auth state that the supplier returns.
    *
    * @param life the longest time for which a token is valid
    */
@@ -32,7 +33,7 @@ public final class AuthStateTokens implements Tokens {
     this.clock = clock;
   }
 
-  /** Returns the tokens of the present secret, or null while no credentials are demanded. */
+  /** Returns the tokens of the present secret, or null while authentication is disabled. */
   private @Nullable JwtTokens tokens() {
     AuthEnabled demand = directory.get().demand();
     if (demand == null) {
@@ -46,7 +47,10 @@ public final class AuthStateTokens implements Tokens {
     return signer.tokens();
   }
 
-  /** Returns an empty token if the demand ended during the login, since nobody needs one then. */
+  /**
+   * Returns an empty token if authentication was disabled during the login, since nobody needs one
+   * then.
+   */
   @Override
   public String issue(Claims claims) {
     JwtTokens tokens = tokens();

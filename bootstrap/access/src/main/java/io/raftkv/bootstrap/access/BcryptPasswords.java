@@ -16,9 +16,9 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hasher and checker of passwords, by Bouncy Castle's bcrypt. The work runs on half as many
- * threads as there are processors, so that the store keeps the other half. When its short queue is
- * full, attempts are refused.
+ * Hashes and verifies passwords with Bouncy Castle's bcrypt. The work runs on half as many threads
+ * as there are processors, so that the store keeps the other half. When its short queue is full,
+ * attempts are refused.
  */
 public final class BcryptPasswords implements Passwords, AutoCloseable {
   /** The version of bcrypt without known flaws. */
@@ -36,7 +36,7 @@ public final class BcryptPasswords implements Passwords, AutoCloseable {
   private final ThreadPoolExecutor threads;
   private final AtomicReference<@Nullable String> decoyHash = new AtomicReference<>();
 
-  /** Checks whether a password, of {@link #BYTES_MAX} bytes at most, has the hash. */
+  /** Checks whether a password, of {@link #BYTES_MAX} bytes at most, matches the hash. */
   @FunctionalInterface
   interface Check {
     boolean has(String hash, byte[] password);
@@ -147,7 +147,6 @@ public final class BcryptPasswords implements Passwords, AutoCloseable {
     }
   }
 
-  /** Returns the number of threads that run. */
   int threads() {
     return threads.getPoolSize();
   }

@@ -44,7 +44,7 @@ public final class BucketRateLimiter implements RateLimiter {
             .maximumSize(clientsMax)
             .expireAfterAccess(IDLE)
             .ticker(nanos::getAsLong)
-            .executor(Runnable::run) // the cache's upkeep is short
+            .executor(Runnable::run) // the cache's maintenance is short
             .build();
   }
 
@@ -73,7 +73,6 @@ public final class BucketRateLimiter implements RateLimiter {
     return Bucket.builder().addLimit(bandwidth).withCustomTimePrecision(time).build();
   }
 
-  /** Returns the number of remembered clients. */
   long clients() {
     buckets.cleanUp();
     return buckets.estimatedSize();

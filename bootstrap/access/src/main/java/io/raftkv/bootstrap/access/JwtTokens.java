@@ -206,7 +206,6 @@ public final class JwtTokens implements Tokens {
     return null;
   }
 
-  /** Returns the number of remembered tokens. */
   long remembered() {
     verified.cleanUp();
     return verified.estimatedSize();

@@ -10,10 +10,9 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * The marks by which nodes find out whether they share the secrets of tokens, without sending the
- * secrets.
+ * Fingerprints that let nodes compare their JWT secrets, without sending the secrets.
  *
- * <p>A mark does not help to guess a secret. It has only 16 bits and never changes within a
+ * <p>A fingerprint does not help to guess a secret. It has only 16 bits and never changes within a
  * cluster, so too many secrets have the same one; and to compute it for one guess takes 100,000
  * times the work of trying the guess on any token. The price is that one of 65,536 differences goes
  * unnoticed.
@@ -24,7 +23,7 @@ public final class SecretFingerprints {
 
   private SecretFingerprints() {}
 
-  /** Returns the marks of the secrets, in their order. Takes some tenths of a second. */
+  /** Returns the fingerprints of the secrets, in their order. Takes some tenths of a second. */
   public static List<String> of(List<String> secrets, UUID clusterId) {
     byte[] salt = ("raftkv auth.jwt_secret " + clusterId).getBytes(StandardCharsets.UTF_8);
     List<String> marks = new ArrayList<>();

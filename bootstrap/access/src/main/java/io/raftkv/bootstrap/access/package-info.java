@@ -1,6 +1,3 @@
-/**
- * Access control beyond the directory of users: tokens, password hashes, and limits on attempts to
- * log in and on requests.
- */
+/** Login tokens (JWT), password hashes (bcrypt), and rate limits for logins and requests. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.bootstrap.access;

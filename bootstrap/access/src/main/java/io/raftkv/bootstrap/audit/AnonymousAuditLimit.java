@@ -4,8 +4,8 @@ import io.raftkv.application.port.auth.AuditEvent;
 import java.time.InstantSource;
 
 /**
- * A limit on the denied events of unknown callers: 50 a second, so that they cannot push the events
- * that matter out of the files. Thread-safe.
+ * A rate limit on the audit events of denied unauthenticated callers: 50 a second, so that they
+ * cannot push the events that matter out of the files. Thread-safe.
  */
 final class AnonymousAuditLimit {
   private static final int PER_SECOND = 50;
@@ -38,7 +38,7 @@ final class AnonymousAuditLimit {
     return false;
   }
 
-  /** Returns whether the caller is unknown, or failed to log in with a password. */
+  /** Returns whether the caller is unauthenticated, or failed to log in with a password. */
   private static boolean isStranger(AuditEvent event) {
     return event.who().isEmpty() || event.credential().equals("password");
   }

@@ -16,8 +16,8 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The line of an event: JSON in printable ASCII. All other characters are escaped, so no name or
- * key can put a line break or a terminal's control sequence into the file.
+ * Formats an audit event as one line of JSON in printable ASCII. All other characters are escaped,
+ * so no name or key can put a line break or a terminal's control sequence into the file.
  */
 final class AuditLine {
   /** The longest text that is kept whole, in characters. */
@@ -35,7 +35,6 @@ final class AuditLine {
 
   private AuditLine() {}
 
-  /** Returns the line of an event, without a line break. */
   static String of(Instant time, AuditEvent event) {
     StringWriter out = new StringWriter();
     try (JsonGenerator json = JSON.createGenerator(out)) {

@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * not synced.
  */
 public final class AuditTrail implements AuditLog {
-  /** The logger's name. */
   static final String LOGGER = "raftkv.audit";
 
   private static final Logger LOG = LogManager.getLogger(AuditTrail.class);

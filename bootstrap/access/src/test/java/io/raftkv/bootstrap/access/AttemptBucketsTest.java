@@ -90,7 +90,7 @@ final class AttemptBucketsTest {
   }
 
   @Test
-  void strangersDoNotLockAUserOutAtAKnownAddress() {
+  void unknownAddressesDoNotLockAUserOutAtAKnownAddress() {
     assertTrue(isAdmitted("alice", HOME));
     attempts.succeeded("alice", HOME);
     pass(Duration.ofDays(29));
@@ -111,20 +111,20 @@ final class AttemptBucketsTest {
   }
 
   @Test
-  void strangersDoNotLockAUserOutOnTheServersMachine() {
+  void unknownAddressesDoNotLockAUserOutOnTheServersMachine() {
     assertEquals(STRANGERS_MAX, guessFromManyAddresses("alice"));
     assertEquals(PAIR_MAX, admitted(100, "alice", LOCAL));
     assertEquals(0, admitted(1, "alice", stranger(0)));
   }
 
   @Test
-  void localAttemptsAreLimitedAndDoNotCountForStrangers() {
+  void localAttemptsAreLimitedAndDoNotCountForUnknownAddresses() {
     assertEquals(PAIR_MAX, admitted(1_000, "alice", LOCAL));
     assertEquals(STRANGERS_MAX, guessFromManyAddresses("alice"));
   }
 
   @Test
-  void failuresAtAKnownAddressDoNotCountForStrangers() {
+  void failuresAtAKnownAddressDoNotCountForUnknownAddresses() {
     assertTrue(isAdmitted("alice", HOME));
     attempts.succeeded("alice", HOME);
     assertEquals(PAIR_MAX, admitted(100, "alice", HOME));

@@ -11,7 +11,7 @@ final class SecretFingerprintsTest {
   private static final UUID CLUSTER = new UUID(1, 2);
 
   @Test
-  void markDependsOnSecretAndClusterAndIsShort() {
+  void fingerprintDependsOnSecretAndClusterAndIsShort() {
     List<String> marks = SecretFingerprints.of(List.of("first secret", "second"), CLUSTER);
     assertEquals(marks, SecretFingerprints.of(List.of("first secret", "second"), CLUSTER));
     assertNotEquals(marks.getFirst(), marks.getLast());

@@ -159,7 +159,7 @@ final class TokenLifeTest {
   }
 
   @Test
-  void nameAndRoleComeFromTheDirectory() {
+  void nameAndRoleComeFromTheAuthState() {
     AuthReply.Admitted admitted = assertInstanceOf(AuthReply.Admitted.class, reply(access));
     Caller.Known caller = assertInstanceOf(Caller.Known.class, admitted.caller());
     assertEquals(Role.ADMIN, caller.principal().role(), "the role read is only in the token");

@@ -27,7 +27,7 @@ final class AnonymousAuditLimitTest {
   }
 
   @Test
-  void deniedAttemptsOfStrangersAreLimitedPerSecond() {
+  void denialsOfUnauthenticatedCallersAreLimitedPerSecond() {
     assertEquals(50, admitted(200, event("", "api_key", Verdict.DENIED)));
     assertEquals(0, admitted(30, event("admin", "password", Verdict.DENIED)));
     assertEquals(180, budget.takeSuppressed());

@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.config;
 import io.raftkv.application.port.auth.Passwords;
 import java.nio.charset.StandardCharsets;
 
-/** The rules between the settings of access control. */
+/** The consistency checks across the {@code auth.*} settings. */
 final class AuthRules {
   private static final int ADMIN_KEY_CHARS_MIN = 16;
 

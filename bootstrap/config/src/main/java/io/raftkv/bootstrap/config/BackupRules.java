@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** The rules between the settings of backups, and between them and the data folders. */
+/** The consistency checks across the {@code backup.*} settings and the data folders. */
 final class BackupRules {
   private static final Duration LEAST = Duration.ofSeconds(1);
 

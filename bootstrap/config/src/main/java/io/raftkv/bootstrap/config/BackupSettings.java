@@ -7,11 +7,10 @@ import io.raftkv.adapters.backup.S3Key;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The settings of the backups that a server takes by itself. */
+/** The settings of the server's scheduled backups. */
 public final class BackupSettings {
   static final SettingTable TABLE = new SettingTable();
 
-  /** The place where backups are kept. If it is empty, the server takes none. */
   public static final Setting<Optional<BackupLocation>> TO =
       TABLE.plain(
           "backup.to",
@@ -20,7 +19,6 @@ public final class BackupSettings {
           "the place for the server's backups, the same on all nodes: an existing folder, or"
               + " s3://bucket/prefix; if empty, the server takes no backups");
 
-  /** The age of the newest backup at which the next one is taken. */
   public static final Setting<Duration> EVERY =
       TABLE.plain(
           "backup.every",
@@ -28,7 +26,6 @@ public final class BackupSettings {
           "24h0m0s",
           "how old the newest backup may become before the next one is taken");
 
-  /** The number of the newest backups that are kept. */
   public static final Setting<Long> KEEP =
       TABLE.plain(
           "backup.keep",
@@ -36,7 +33,6 @@ public final class BackupSettings {
           "7",
           "how many of the newest backups are kept");
 
-  /** The number of days of which the last backup is kept as well. */
   public static final Setting<Long> KEEP_DAYS =
       TABLE.plain(
           "backup.keep_days",
@@ -44,7 +40,6 @@ public final class BackupSettings {
           "30",
           "for how many days the last backup of each day is kept as well");
 
-  /** The public keys that backups are encrypted for. */
   public static final Setting<AgeRecipients> RECIPIENTS =
       TABLE.plain(
           "backup.recipients",
@@ -53,7 +48,6 @@ public final class BackupSettings {
           "public keys of age (age1...) that backups are encrypted for; the secret key of any one"
               + " of them decrypts a backup");
 
-  /** The URL of S3-compatible storage that is not Amazon's. */
   public static final Setting<String> S3_ENDPOINT =
       TABLE.plain(
           "backup.s3_endpoint",
@@ -61,7 +55,6 @@ public final class BackupSettings {
           "",
           "the URL of S3-compatible storage; if empty, Amazon's");
 
-  /** The region of the S3 bucket. */
   public static final Setting<String> S3_REGION =
       TABLE.plain(
           "backup.s3_region",

@@ -4,9 +4,9 @@ import io.raftkv.adapters.backup.AgeRecipients;
 import io.raftkv.adapters.backup.BackupLocation;
 import java.util.Optional;
 
-/** The types of the settings for the place of backups and for their encryption. */
+/** The types of the settings for the location and the encryption of backups. */
 final class BackupTypes {
-  /** The place of backups; an empty text means none. */
+  /** The location of backups; an empty text means none. */
   static final SettingType<Optional<BackupLocation>> PLACE =
       new SettingType<>(
           "place",

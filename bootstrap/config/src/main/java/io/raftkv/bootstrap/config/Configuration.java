@@ -28,13 +28,11 @@ public final class Configuration {
     }
   }
 
-  /** Returns the setting's value. */
   @SuppressWarnings("unchecked") // each value was read by its own setting's type
   public <T> T value(Setting<T> setting) {
     return (T) assigned(setting).value();
   }
 
-  /** Returns the origin of the setting's value. */
   String origin(Setting<?> setting) {
     return assigned(setting).origin();
   }

@@ -26,7 +26,7 @@ public record ConnectionBudget(long openFiles, long wanted, int http, int grpc) 
   /** The connections that are allowed even under the lowest limit. */
   private static final int LEAST = 4;
 
-  /** Returns the shares under the limit of this process. */
+  /** Returns the budget under the limit of this process. */
   public static ConnectionBudget here(Configuration configuration) {
     return of(
         configuration,
@@ -36,7 +36,7 @@ public record ConnectionBudget(long openFiles, long wanted, int http, int grpc) 
   }
 
   /**
-   * Returns the shares under a limit of open files. HTTP, gRPC and clients of etcd may each have
+   * Returns the budget under a limit of open files. HTTP, gRPC and clients of etcd may each have
    * {@code performance.max_connections} connections. If the limit is too low for that, each of the
    * latter two gets at least a quarter of what is left.
    */

@@ -6,7 +6,7 @@ import io.raftkv.bootstrap.config.SettingType.BadValueException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The types of the settings for optional ports, proxies, CORS origins and the audit log. */
+/** The setting types for optional ports, proxies, CORS origins and the audit log. */
 final class EdgeTypes {
   private static final char PERCENT = '%';
   private static final char DOLLAR = '$';

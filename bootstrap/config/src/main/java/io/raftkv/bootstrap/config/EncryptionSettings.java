@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of the encryption of a node's files. */
+/** The settings of encryption at rest. */
 public final class EncryptionSettings {
   static final SettingTable TABLE = new SettingTable();
 
@@ -33,7 +33,6 @@ public final class EncryptionSettings {
           "whether the node encrypts its files: auto does if encryption.key is set, true demands"
               + " that key, and false decrypts the files at the start");
 
-  /** The time between two questions to a key service. */
   public static final Setting<Duration> CHECK_EVERY =
       TABLE.plain(
           "encryption.check_every",
@@ -55,7 +54,10 @@ public final class EncryptionSettings {
     return sources.isEmpty() ? null : sources.open(environment);
   }
 
-  /** Returns the master keys as {@link #masterKeys} does, with retries that it tells the log. */
+  /**
+   * Returns the master keys as {@link #masterKeys} does, but they retry and report each retry to
+   * the log.
+   */
   public static @Nullable MasterKeys retryingMasterKeys(
       Configuration configuration, Map<String, String> environment, Consumer<String> log) {
     KeySources sources = configuration.value(KEY);

@@ -37,7 +37,10 @@ final class EnvironmentSource {
     this.environment = new TreeMap<>(environment);
   }
 
-  /** Returns the environment for the configuration file. The variables that it reads are known. */
+  /**
+   * Returns the environment for the configuration file. The variables that the file reads are not
+   * refused as unknown.
+   */
   Map<String, String> forFile() {
     return new HashMap<>(environment) {
       @Override
@@ -48,7 +51,6 @@ final class EnvironmentSource {
     };
   }
 
-  /** Returns the settings that variables give. */
   List<RawSetting> settings() {
     List<RawSetting> found = new ArrayList<>();
     environment.forEach(

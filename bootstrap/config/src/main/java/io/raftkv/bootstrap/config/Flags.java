@@ -15,13 +15,12 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** The command line of the server. */
+/** The parser of the server's command line, and its help. */
 final class Flags {
   private static final int WIDTH = 100;
 
   private final CommandSpec spec;
 
-  /** The contents of a command line. */
   record Parsed(
       List<RawSetting> given,
       @Nullable Path config,
@@ -222,7 +221,6 @@ final class Flags {
     return SettingNames.find(name).filter(Setting::isSecret).isPresent();
   }
 
-  /** Returns the text that --help prints. */
   String help() {
     return new CommandLine(spec).getUsageMessage(Ansi.OFF);
   }

@@ -31,13 +31,13 @@ public record HeapBudget(long heapBytes) {
   /** The regions for requests that are so large that each of their copies takes a whole one. */
   private static final int REQUEST_REGIONS = 8;
 
-  /** Returns the shares for this process and its garbage collector. */
+  /** Returns the budget for this process and its garbage collector. */
   public static HeapBudget ofThisProcess(Configuration configuration) {
     return of(Runtime.getRuntime().maxMemory(), regionBytes(), configuration);
   }
 
   /**
-   * Returns the shares for a process with the given heap.
+   * Returns the budget for a process with the given heap.
    *
    * @param heapBytes the largest size of the heap
    * @param regionBytes the size of a G1 region; 0 for other collectors
@@ -106,13 +106,13 @@ public record HeapBudget(long heapBytes) {
     return heapBytes / 4;
   }
 
-  /** Returns the limit for the answers under way, in all APIs together. */
+  /** Returns the limit for the responses in flight, in all APIs together. */
   public long answerBytes() {
     return Math.min(MESSAGE_BYTES_MAX, heapBytes / 8);
   }
 
   /**
-   * Returns the limit for one answer that cannot be divided. It waits for its client outside the
+   * Returns the limit for one response that cannot be divided. It waits for its client outside the
    * heap, so it may take half of the memory that the heap leaves. Two thirds of the heap hold all
    * keys as JSON.
    *

@@ -3,7 +3,7 @@ package io.raftkv.bootstrap.config;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The rules between the settings of a cluster's node. */
+/** The consistency checks across the {@code raft.*} settings. */
 final class RaftRules {
   private RaftRules() {}
 

@@ -1,7 +1,7 @@
 package io.raftkv.bootstrap.config;
 
 /**
- * A value from a flag, a variable or the file.
+ * The unparsed text of a setting, from a flag, a variable or the file.
  *
  * @param name the setting's name as the user wrote it
  * @param origin the file and line, the variable, or the flag

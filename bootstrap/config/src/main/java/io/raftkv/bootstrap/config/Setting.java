@@ -11,11 +11,8 @@ package io.raftkv.bootstrap.config;
 @SuppressWarnings("exports") // other modules need no types, only values
 public record Setting<T>(
     String name, SettingType<T> type, String defaultText, String help, Kind kind) {
-  /** The kind of a setting. */
   public enum Kind {
-    /** A setting whose value may be shown. */
     PLAIN,
-    /** A setting whose value must never be shown. */
     SECRET
   }
 

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** The names by which settings can be found, aliases and misspellings included. */
+/** The lookup of settings by name or alias, with suggestions for misspelled names. */
 final class SettingNames {
   private static final Map<String, Setting<?>> BY_NAME = new LinkedHashMap<>();
 
@@ -30,7 +30,6 @@ final class SettingNames {
 
   private SettingNames() {}
 
-  /** Returns the setting of this name or alias. */
   static Optional<Setting<?>> find(String name) {
     return Optional.ofNullable(BY_NAME.get(name));
   }

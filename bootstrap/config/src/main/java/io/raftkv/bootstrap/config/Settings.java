@@ -13,7 +13,6 @@ import java.util.Optional;
 public final class Settings {
   private static final SettingTable TABLE = new SettingTable();
 
-  /** The address for HTTP. */
   public static final Setting<HostPort> HTTP_ADDR =
       plain(
           "server.http_addr",
@@ -21,7 +20,6 @@ public final class Settings {
           ":8080",
           "the address for HTTP; without a host, all interfaces");
 
-  /** The address for gRPC. */
   public static final Setting<HostPort> GRPC_ADDR =
       plain(
           "server.grpc_addr",
@@ -29,11 +27,9 @@ public final class Settings {
           ":9090",
           "the address for gRPC; without a host, all interfaces");
 
-  /** Whether gRPC is served. */
   public static final Setting<Boolean> ENABLE_GRPC =
       plain("server.enable_grpc", SettingType.BOOL, "true", "serve gRPC");
 
-  /** The proxies whose X-Forwarded-For header is trusted. */
   public static final Setting<TrustedProxies> TRUSTED_PROXIES =
       plain(
           "server.trusted_proxies",
@@ -41,7 +37,6 @@ public final class Settings {
           "",
           "addresses and CIDR blocks of proxies whose X-Forwarded-For header is trusted");
 
-  /** The origins whose scripts may call the server from a browser. */
   public static final Setting<CorsOrigins> CORS_ORIGINS =
       plain(
           "server.cors_origins",
@@ -50,7 +45,6 @@ public final class Settings {
           "origins whose scripts may call from a browser, such as https://ui.example; * allows"
               + " all");
 
-  /** Whether concurrent writes share a sync. */
   public static final Setting<Boolean> WAL_BATCH_ENABLED =
       plain(
           "wal.batch_enabled",
@@ -58,7 +52,6 @@ public final class Settings {
           "true",
           "let concurrent writes share one sync to disk");
 
-  /** The largest number of writes in a log entry. */
   public static final Setting<Long> WAL_BATCH_SIZE =
       plain(
           "wal.batch_size",
@@ -66,7 +59,6 @@ public final class Settings {
           "100",
           "the largest number of writes in one log entry");
 
-  /** The largest size of a log entry, in bytes. */
   public static final Setting<Long> WAL_BATCH_BYTES =
       plain(
           "wal.batch_bytes",
@@ -74,7 +66,6 @@ public final class Settings {
           "1048576",
           "the largest size of one log entry, in bytes");
 
-  /** The time for which writes gather in a batch while the log is busy. */
   public static final Setting<Duration> WAL_BATCH_WAIT_TIME =
       plain(
           "wal.batch_wait_time",
@@ -83,7 +74,6 @@ public final class Settings {
           "how long writes may gather in a batch while the disk is busy; an idle disk gets them at"
               + " once");
 
-  /** The size of a log segment, in bytes. */
   public static final Setting<Long> WAL_SEGMENT_SIZE =
       plain(
           "wal.segment_size",
@@ -91,7 +81,6 @@ public final class Settings {
           "67108864",
           "the size of a log segment, in bytes");
 
-  /** Whether log entries are deleted once snapshots hold them. */
   public static final Setting<Boolean> WAL_COMPACTION_ENABLED =
       plain(
           "wal.compaction_enabled",
@@ -99,7 +88,6 @@ public final class Settings {
           "true",
           "delete log entries once both stored snapshots hold them");
 
-  /** The number of log entries that are kept although the older snapshot holds them. */
   public static final Setting<Long> WAL_COMPACTION_MARGIN =
       plain(
           "wal.compaction_margin",
@@ -107,11 +95,9 @@ public final class Settings {
           "100",
           "how many log entries are kept although both stored snapshots hold them");
 
-  /** Whether point reads are cached. */
   public static final Setting<Boolean> CACHE_ENABLED =
       plain("cache.enabled", SettingType.BOOL, "true", "cache the results of reads of single keys");
 
-  /** The largest number of keys in the cache. */
   public static final Setting<Long> CACHE_MAX_SIZE =
       plain(
           "cache.max_size",
@@ -119,7 +105,6 @@ public final class Settings {
           "10000",
           "the largest number of keys in the cache");
 
-  /** The time for which a key stays in the cache. */
   public static final Setting<Duration> CACHE_TTL =
       plain(
           "cache.ttl",
@@ -127,7 +112,6 @@ public final class Settings {
           "0s",
           "how long a key stays in the cache; 0 means no limit");
 
-  /** The address for clients of etcd; empty if they are not served. */
   public static final Setting<Optional<HostPort>> ETCD_ADDR =
       plain(
           "etcd.addr",
@@ -135,11 +119,9 @@ public final class Settings {
           "",
           "the address for clients of etcd, such as :2379; if empty, they are not served");
 
-  /** The folder for all data. */
   public static final Setting<Path> DATA_DIR =
       plain("storage.data_dir", SettingType.PATH, "./data", "the folder for all data");
 
-  /** Whether writes are synced before they are acknowledged. */
   public static final Setting<Boolean> SYNC_ON_WRITE =
       plain(
           "storage.sync_on_write",
@@ -148,7 +130,6 @@ public final class Settings {
           "sync each write to disk before it is acknowledged; with false, a power cut loses"
               + " writes");
 
-  /** The number of past revisions that can be read. */
   public static final Setting<Long> HISTORY_REVISIONS =
       plain(
           "storage.history_revisions",
@@ -156,7 +137,6 @@ public final class Settings {
           "100000",
           "how many past revisions can still be read");
 
-  /** The most memory that superseded values may take, in bytes. */
   public static final Setting<Long> HISTORY_BYTES =
       plain(
           "storage.history_bytes",
@@ -164,7 +144,6 @@ public final class Settings {
           "67108864",
           "the most memory for superseded values, in bytes; never more than an eighth of the heap");
 
-  /** The most memory that keys and values may take, in bytes; 0 for what the heap allows. */
   public static final Setting<Long> QUOTA_BYTES =
       plain(
           "storage.quota_bytes",
@@ -173,7 +152,6 @@ public final class Settings {
           "the most memory for keys and values, in bytes, with 140 bytes added for each key; beyond"
               + " it, writes that add data are refused; 0 means as much as the heap allows");
 
-  /** The usual number of writes between snapshots. */
   public static final Setting<Long> SNAPSHOT_EVERY =
       plain(
           "storage.snapshot_every",
@@ -182,11 +160,9 @@ public final class Settings {
           "how many writes there are between snapshots; more while the log is small compared with"
               + " the state");
 
-  /** Whether the node belongs to a cluster. */
   public static final Setting<Boolean> RAFT_ENABLED =
       plain("raft.enabled", SettingType.BOOL, "false", "run as a node of a cluster");
 
-  /** This node's name. */
   public static final Setting<String> NODE_ID =
       plain(
           "raft.node_id",
@@ -194,7 +170,6 @@ public final class Settings {
           "node1",
           "this node's name in the cluster, different on every node");
 
-  /** The address at which other nodes reach this one. */
   public static final Setting<HostPort> RAFT_ADDR =
       plain(
           "raft.raft_addr",
@@ -202,7 +177,6 @@ public final class Settings {
           "localhost:7000",
           "the address at which other nodes reach this one; clients do not use it");
 
-  /** The folder of the Raft log. */
   public static final Setting<Path> RAFT_DIR =
       plain(
           "raft.raft_dir",
@@ -210,7 +184,6 @@ public final class Settings {
           "./data/raft",
           "the folder of the Raft log; if only storage.data_dir is set, the folder raft in it");
 
-  /** Whether the node creates a new cluster as its first member. */
   public static final Setting<Boolean> BOOTSTRAP =
       plain(
           "raft.bootstrap",
@@ -219,7 +192,6 @@ public final class Settings {
           "create a new cluster with this node as its first member; ignored once the node has"
               + " data");
 
-  /** The URLs of members whose cluster the node joins. */
   public static final Setting<List<String>> JOIN_ADDR =
       plain(
           "raft.join_addr",
@@ -228,7 +200,6 @@ public final class Settings {
           "the URL of any member of the cluster to join, or several, asked in turn; ignored while"
               + " the node has its data");
 
-  /** The first members of a new cluster: addresses by node name. */
   public static final Setting<Map<String, String>> INITIAL_CLUSTER =
       plain(
           "raft.initial_cluster",
@@ -236,7 +207,6 @@ public final class Settings {
           "",
           "all first members of a new cluster, the same list on each of them; start them together");
 
-  /** The token with which a node may join the cluster; empty for none. */
   public static final Setting<String> CLUSTER_TOKEN =
       secret(
           "raft.cluster_token",
@@ -244,7 +214,6 @@ public final class Settings {
           "the secret with which a node may join without an admin's credentials; if it is set and"
               + " auth.enabled is false, no node joins without it");
 
-  /** The shortest time that a follower waits for a silent leader. */
   public static final Setting<Duration> HEARTBEAT_TIMEOUT =
       plain(
           "raft.heartbeat_timeout",
@@ -253,7 +222,6 @@ public final class Settings {
           "the shortest time without a heartbeat before a follower calls an election; heartbeats"
               + " come twice as often");
 
-  /** The longest time that a follower waits for a silent leader. */
   public static final Setting<Duration> ELECTION_TIMEOUT =
       plain(
           "raft.election_timeout",
@@ -262,11 +230,9 @@ public final class Settings {
           "the longest time without a heartbeat before a follower calls an election; more than"
               + " raft.heartbeat_timeout");
 
-  /** Whether callers must show credentials. */
   public static final Setting<Boolean> AUTH_ENABLED =
       plain("auth.enabled", SettingType.BOOL, "false", "require credentials from clients");
 
-  /** The secrets that sign and verify tokens. */
   public static final Setting<List<String>> JWT_SECRET =
       secret(
           "auth.jwt_secret",
@@ -274,7 +240,6 @@ public final class Settings {
           "the secret that signs tokens, the same on all nodes: 32 random bytes or more; of"
               + " several, the first signs and all verify");
 
-  /** The time for which a token is valid. */
   public static final Setting<Duration> TOKEN_EXPIRY =
       plain(
           "auth.token_expiry",
@@ -282,14 +247,12 @@ public final class Settings {
           "1h0m0s",
           "how long a token is valid, in whole seconds");
 
-  /** The first admin's API key. */
   public static final Setting<String> ADMIN_KEY =
       secret(
           "auth.admin_key",
           SettingType.TOKEN,
           "an API key for the first user, admin; ignored once there are users");
 
-  /** The first admin's password. */
   public static final Setting<String> ADMIN_PASSWORD =
       secret(
           "auth.admin_password",
@@ -297,7 +260,6 @@ public final class Settings {
           "the password of the first user, admin; ignored once there are users, except with"
               + " auth.reset_admin");
 
-  /** Whether the user admin is restored, with the password of {@link #ADMIN_PASSWORD}. */
   public static final Setting<Boolean> RESET_ADMIN =
       plain(
           "auth.reset_admin",
@@ -306,7 +268,6 @@ public final class Settings {
           "at this start, make the user admin an enabled admin with the password"
               + " auth.admin_password");
 
-  /** Whether the server uses TLS for all connections. */
   public static final Setting<Boolean> TLS_ENABLED =
       plain(
           "tls.enabled",
@@ -314,7 +275,6 @@ public final class Settings {
           "false",
           "accept only TLS connections; nodes of a cluster then check each other's certificates");
 
-  /** The file of the server's certificate. */
   public static final Setting<Path> TLS_CERTIFICATE =
       plain(
           "tls.cert_file",
@@ -322,7 +282,6 @@ public final class Settings {
           "certs/server-cert.pem",
           "the server's certificate and any intermediate ones; read again when the file changes");
 
-  /** The file of the certificate's private key. */
   public static final Setting<Path> TLS_KEY =
       plain(
           "tls.key_file",
@@ -331,7 +290,6 @@ public final class Settings {
           "the certificate's private key, unencrypted: PKCS #8, or openssl's older RSA or EC"
               + " format");
 
-  /** The file of the authorities that sign trusted certificates. */
   public static final Setting<Path> TLS_AUTHORITIES =
       plain(
           "tls.ca_file",
@@ -340,12 +298,10 @@ public final class Settings {
           "the authorities that sign the certificates of nodes and clients; used in a cluster, and"
               + " with tls.enable_mtls");
 
-  /** Whether every client needs a certificate. */
   public static final Setting<Boolean> TLS_CLIENTS =
       plain(
           "tls.enable_mtls", SettingType.BOOL, "false", "require a certificate from every client");
 
-  /** Whether browsers are told to use only HTTPS for this host. */
   public static final Setting<Boolean> STRICT_TRANSPORT =
       plain(
           "tls.strict_transport",
@@ -353,7 +309,6 @@ public final class Settings {
           "false",
           "make browsers use only HTTPS for this host, at all of its ports, for a year");
 
-  /** The lowest level that is logged. */
   public static final Setting<String> LOG_LEVEL =
       plain(
           "observability.log_level",
@@ -361,7 +316,6 @@ public final class Settings {
           "info",
           "the lowest level that is logged");
 
-  /** The format of log lines. */
   public static final Setting<String> LOG_FORMAT =
       plain(
           "observability.log_format",
@@ -369,7 +323,6 @@ public final class Settings {
           "json",
           "the format of log lines; if it is not set, a terminal gets text");
 
-  /** The file of the audit log; empty for the server's log. */
   public static final Setting<Optional<Path>> AUDIT_FILE =
       plain(
           "observability.audit_file",
@@ -377,11 +330,9 @@ public final class Settings {
           "",
           "the file of the audit log; if empty, audit events go to the server's log");
 
-  /** Whether metrics are served. */
   public static final Setting<Boolean> METRICS_ENABLED =
       plain("observability.metrics_enabled", SettingType.BOOL, "true", "serve metrics at /metrics");
 
-  /** Whether metrics need credentials. */
   public static final Setting<Boolean> METRICS_AUTH =
       plain(
           "observability.metrics_auth",
@@ -389,11 +340,9 @@ public final class Settings {
           "false",
           "require credentials for /metrics too, if auth.enabled is true");
 
-  /** Whether the web console is served. */
   public static final Setting<Boolean> UI_ENABLED =
       plain("observability.ui_enabled", SettingType.BOOL, "true", "serve the web console at /ui");
 
-  /** The time within which a client must send a request. */
   public static final Setting<Duration> READ_TIMEOUT =
       plain(
           "performance.read_timeout",
@@ -401,7 +350,6 @@ public final class Settings {
           "10s",
           "how long a client may take to send a request");
 
-  /** The time for which a response may make no progress, and a write may wait for its outcome. */
   public static final Setting<Duration> WRITE_TIMEOUT =
       plain(
           "performance.write_timeout",
@@ -409,7 +357,6 @@ public final class Settings {
           "10s",
           "how long a response may make no progress, and a write may wait for its outcome");
 
-  /** The largest body of a request, in bytes. */
   public static final Setting<Long> MAX_REQUEST_SIZE =
       plain(
           "performance.max_request_size",
@@ -417,7 +364,6 @@ public final class Settings {
           "1048576",
           "the largest body of a request, in bytes");
 
-  /** The longest key, in bytes. */
   public static final Setting<Long> MAX_KEY_SIZE =
       plain(
           "performance.max_key_size",
@@ -425,7 +371,6 @@ public final class Settings {
           "4096",
           "the longest key, in bytes");
 
-  /** The largest number of connections, for HTTP, for gRPC and for clients of etcd each. */
   public static final Setting<Long> MAX_CONNECTIONS =
       plain(
           "performance.max_connections",
@@ -433,7 +378,6 @@ public final class Settings {
           "10000",
           "the largest number of open connections, for HTTP, gRPC and clients of etcd each");
 
-  /** Whether each client's requests are limited. */
   public static final Setting<Boolean> ENABLE_RATE_LIMIT =
       plain(
           "performance.enable_rate_limit",
@@ -441,7 +385,6 @@ public final class Settings {
           "false",
           "refuse a client's requests beyond performance.rate_limit");
 
-  /** The number of requests that a client may send in a second. */
   public static final Setting<Long> RATE_LIMIT =
       plain(
           "performance.rate_limit",

@@ -2,11 +2,10 @@ package io.raftkv.bootstrap.config;
 
 import java.time.Duration;
 
-/** The settings of shards. */
+/** The settings for the replication, balancing, splitting and merging of shards. */
 public final class ShardSettings {
   static final SettingTable TABLE = new SettingTable();
 
-  /** The number of nodes that have the keys of a shard. */
   public static final Setting<Long> REPLICAS =
       TABLE.plain(
           "shards.replicas",
@@ -14,7 +13,6 @@ public final class ShardSettings {
           "3",
           "how many nodes have the keys of a shard; must be the same on all nodes");
 
-  /** The silence of a node after which other nodes get its shards. */
   public static final Setting<Duration> REPLACE_AFTER =
       TABLE.plain(
           "shards.replace_after",
@@ -22,7 +20,6 @@ public final class ShardSettings {
           "10m",
           "how long a node may be silent until other nodes get its shards; 0 switches that off");
 
-  /** The time between two rounds of moves that even out nodes and zones; 0 for none. */
   public static final Setting<Duration> BALANCE_EVERY =
       TABLE.plain(
           "shards.balance_every",
@@ -30,7 +27,6 @@ public final class ShardSettings {
           "1m",
           "how often replicas may move to even out nodes and zones; 0 switches that off");
 
-  /** The time between two leaderships that a node gives away; 0 for none. */
   public static final Setting<Duration> BALANCE_LEADERS_EVERY =
       TABLE.plain(
           "shards.balance_leaders_every",
@@ -38,7 +34,6 @@ public final class ShardSettings {
           "5s",
           "how often a node may pass a shard to a leader that leads fewer; 0 switches that off");
 
-  /** The greatest number of replicas that repairs and balancing move at one time. */
   public static final Setting<Long> MOVES_AT_ONCE =
       TABLE.plain(
           "shards.moves_at_once",
@@ -46,7 +41,6 @@ public final class ShardSettings {
           "4",
           "how many replicas move at one time to repair or to balance");
 
-  /** The memory above which a group splits by itself; 0 for never. */
   public static final Setting<Long> SPLIT_BYTES =
       TABLE.plain(
           "shards.split_bytes",
@@ -54,7 +48,6 @@ public final class ShardSettings {
           "0",
           "the memory above which a shard or the first group is split; 0 switches that off");
 
-  /** The load above which a group splits by itself; 0 for never. */
   public static final Setting<Long> SPLIT_LOAD =
       TABLE.plain(
           "shards.split_load",
@@ -62,7 +55,6 @@ public final class ShardSettings {
           "0",
           "the keys read and written a second above which a group is split; 0 switches that off");
 
-  /** The time after which small automatic neighbours merge; 0 for never. */
   public static final Setting<Duration> MERGE_AFTER =
       TABLE.plain(
           "shards.merge_after",
@@ -70,7 +62,6 @@ public final class ShardSettings {
           "10m",
           "how long automatic shards are small and quiet until they merge; 0 switches that off");
 
-  /** The zone of this node; empty for none. */
   public static final Setting<String> ZONE =
       TABLE.plain(
           "shards.zone",

@@ -2,7 +2,9 @@ package io.raftkv.bootstrap.config;
 
 import java.net.URI;
 
-/** The rules between the settings of TLS, so that nobody who asks for TLS goes without. */
+/**
+ * The consistency checks across the TLS settings, so that a node never ignores a request for TLS.
+ */
 final class TlsRules {
   private TlsRules() {}
 

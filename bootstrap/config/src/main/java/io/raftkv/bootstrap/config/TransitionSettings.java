@@ -4,7 +4,6 @@ package io.raftkv.bootstrap.config;
 public final class TransitionSettings {
   static final SettingTable TABLE = new SettingTable();
 
-  /** Whether a node with access control also serves requests without credentials. */
   public static final Setting<Boolean> ALLOW_ANONYMOUS =
       TABLE.plain(
           "auth.allow_anonymous",
@@ -13,7 +12,6 @@ public final class TransitionSettings {
           "with auth.enabled, also serve requests without credentials, until all clients have"
               + " some");
 
-  /** Whether a node with TLS also accepts and makes plain connections. */
   public static final Setting<Boolean> ALLOW_PLAIN =
       TABLE.plain(
           "tls.allow_plain",

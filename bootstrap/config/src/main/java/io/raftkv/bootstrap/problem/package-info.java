@@ -1,3 +1,3 @@
-/** The texts for errors of files. */
+/** The messages for I/O errors, with advice for the operator. */
 @org.jspecify.annotations.NullMarked
 package io.raftkv.bootstrap.problem;

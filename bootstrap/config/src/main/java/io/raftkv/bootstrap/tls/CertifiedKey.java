@@ -10,7 +10,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The public key of a certificate, judged by the clients that accept it.
+ * Checks which TLS clients accept the public key of a certificate.
  *
  * <p>The server itself can use RSA, the curves P-256, P-384 and P-521, Ed25519 and Ed448. Clients
  * with BoringSSL offer neither P-521 nor Ed25519 or Ed448, and no setting of the server changes

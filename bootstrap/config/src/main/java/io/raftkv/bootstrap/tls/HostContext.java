@@ -13,7 +13,7 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * A context for connections to one address of a host that has several. The server's certificate
+ * A TLS context for connections to one address of a host that has several. The server's certificate
  * must name the host, not the address. All else is as in the context that it is made from.
  */
 public final class HostContext extends SSLContext {

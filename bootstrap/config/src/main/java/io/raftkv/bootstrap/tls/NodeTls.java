@@ -16,8 +16,8 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS of a node, made from its PEM files. When the files change, new connections use the new
- * contents, and open ones stay. Invalid files are ignored. Thread-safe, but only one thread may
+ * A node's TLS context, loaded from its PEM files. When the files change, new connections use the
+ * new contents, and open ones stay. Invalid files are ignored. Thread-safe, but only one thread may
  * call {@link #look}.
  */
 public final class NodeTls {
@@ -36,9 +36,8 @@ public final class NodeTls {
   private volatile Instant ends;
   private Instant nextReminder = Instant.MIN;
   private String trouble = ""; // why the current files are not used
-  private boolean reported; // whether the trouble was logged
+  private boolean reported; // whether that reason was logged
 
-  /** Creates the TLS of a node. */
   NodeTls(TlsFiles files, boolean inCluster, InstantSource clock) {
     this.files = files;
     this.inCluster = inCluster;
@@ -87,7 +86,7 @@ public final class NodeTls {
 
   /**
    * Returns a context that trusts every server. It is only for requests of public data to this
-   * machine: few certificates name localhost, and a node without peers has no authority.
+   * machine: few certificates name localhost, and a node without peers has no CA.
    */
   public SSLContext trustAllContext() {
     return SSLFactory.builder()

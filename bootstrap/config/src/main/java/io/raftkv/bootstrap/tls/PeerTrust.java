@@ -11,9 +11,9 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 
 /**
- * The check of nodes' certificates, which must be valid for a server and for a client. The same
- * authority also signs clients' certificates, so its signature alone does not prove a node.
- * Thread-safe.
+ * The trust manager for the certificates of peers, which must be valid for a server and for a
+ * client. The same CA also signs clients' certificates, so its signature alone does not prove a
+ * node. Thread-safe.
  */
 final class PeerTrust extends X509ExtendedTrustManager {
   private static final Logger LOG = LogManager.getLogger(PeerTrust.class);
@@ -27,7 +27,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
   private final X509ExtendedTrustManager authorities;
   private final AtomicLong lastWarned = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
 
-  /** Creates the check, by authorities that may be replaced later. */
+  /** Creates the trust manager, with CAs that may be replaced later. */
   PeerTrust(X509ExtendedTrustManager authorities) {
     this.authorities = authorities;
   }
@@ -50,7 +50,8 @@ final class PeerTrust extends X509ExtendedTrustManager {
     } catch (CertificateException e) {
       long now = System.nanoTime();
       long last = lastWarned.get();
-      // Nodes retry all the time, and strangers may too: an occasional line is enough.
+      // Nodes retry all the time, and unauthenticated callers may too: an occasional line is
+      // enough.
       if (now - last >= WARN_EVERY_NANOS && lastWarned.compareAndSet(last, now)) {
         LOG.warn(
             "refused {} with the certificate {}: {}; a node's certificate must be signed by"

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param certificate the node's certificate, followed by any intermediate ones
  * @param key the certificate's private key
- * @param authorities the trusted authorities; null if no other party shows a certificate
+ * @param authorities the trusted CAs; null if no other party shows a certificate
  */
 record TlsFiles(Path certificate, Path key, @Nullable Path authorities) {
   static final String CERTIFICATE = "tls.cert_file";

@@ -20,8 +20,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checked contents of the TLS files: the certificate, its key and the authorities fit together,
- * and suit the node's use of them.
+ * The checked contents of the TLS files: the certificate, its key and the CAs fit together, and
+ * suit the node's use of them.
  *
  * @param keys the node's certificate and its key
  * @param trust the check of other parties' certificates; null if none is needed
@@ -44,7 +44,7 @@ record TlsMaterial(
   private static final char[] NO_PASSWORD = {};
 
   /**
-   * Checks the texts of the files and creates the credentials.
+   * Checks the texts of the files and returns their parsed contents.
    *
    * @param ofPeer whether other nodes see the certificate too, both when they call and when they
    *     are called
@@ -110,8 +110,8 @@ record TlsMaterial(
   }
 
   /**
-   * Checks the node's own certificate as the other nodes will, which have the same authorities. A
-   * node that they would refuse must not start.
+   * Checks the node's own certificate as the other nodes will, which have the same CAs. A node that
+   * they would refuse must not start.
    */
   private static void checkTrusted(
       PemText file, List<X509Certificate> chain, X509ExtendedTrustManager trust) {
@@ -172,7 +172,7 @@ record TlsMaterial(
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(
           new X509ExtendedKeyManager[] {keys},
-          // Not null, which means the JDK's own trust managers: they trust public authorities.
+          // Not null, which means the JDK's own trust managers: they trust public CAs.
           trust == null ? new TrustManager[0] : new TrustManager[] {trust},
           null);
       context.getServerSessionContext().setSessionTimeout(SESSION_SECONDS);

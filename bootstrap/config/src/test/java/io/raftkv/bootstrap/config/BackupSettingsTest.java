@@ -20,7 +20,7 @@ final class BackupSettingsTest {
   }
 
   @Test
-  void aPlaceAndRecipientsCanBeSet() {
+  void aLocationAndRecipientsCanBeSet() {
     Configuration settings =
         assertInstanceOf(
                 ConfigOutcome.Run.class,

@@ -31,7 +31,7 @@ final class EncryptionSettingsTest {
   }
 
   @Test
-  void demandedEncryptionNeedsAKey() {
+  void requiredEncryptionNeedsAKey() {
     assertEquals(
         "--encryption.enabled: encryption.enabled: there is no master key; set encryption.key as"
             + " well",

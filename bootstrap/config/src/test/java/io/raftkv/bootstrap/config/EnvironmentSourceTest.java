@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Variables that begin with RAFTKV_ and are no settings. */
+/** Tests of variables that begin with RAFTKV_ but are not settings. */
 final class EnvironmentSourceTest {
   /** A whole name that is not that of a setting. */
   private static final Pattern NAME = Pattern.compile("\\bRAFTKV(_[A-Z0-9]+)+\\b");

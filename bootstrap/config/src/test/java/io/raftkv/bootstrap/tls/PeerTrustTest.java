@@ -71,7 +71,7 @@ final class PeerTrustTest {
   }
 
   @Test
-  void certificatesOfOtherAuthoritiesAreRefused() {
+  void certificatesOfOtherCasAreRefused() {
     TestIdentity stranger = OTHER.issue(CertificateSpec.node("n1"));
     assertThrows(SSLException.class, () -> handshake(node(NODE), withKeys(stranger)));
     assertThrows(SSLException.class, () -> handshake(OTHER.context(stranger), node(NODE)));

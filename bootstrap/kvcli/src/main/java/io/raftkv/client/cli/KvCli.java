@@ -31,7 +31,6 @@ public final class KvCli {
     this.cli = cli;
   }
 
-  /** Provides the text that {@code --version} prints. */
   static final class Version implements CommandLine.IVersionProvider {
     @Override
     public String[] getVersion() {

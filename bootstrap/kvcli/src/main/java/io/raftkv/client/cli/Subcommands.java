@@ -32,8 +32,8 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * The commands of kvcli. The model of all of them takes longer to build than most commands run, so
- * a command line gets only the commands that it names.
+ * The table of kvcli's subcommands. The model of all of them takes longer to build than most
+ * commands run, so a command line gets only the commands that it names.
  */
 final class Subcommands {
   /** A command's name, and what creates its model, its annotated object or its group. */

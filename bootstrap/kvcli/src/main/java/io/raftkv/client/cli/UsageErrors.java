@@ -7,7 +7,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Error messages of one line each. By itself, picocli would print the whole help as well. */
+/**
+ * One-line messages for a bad command line and for bugs in kvcli. By itself, picocli would print
+ * the whole help as well.
+ */
 final class UsageErrors {
   /** The names of commands in other tools, with the names of these commands here. */
   private static final Map<String, String> OTHER_NAMES =

@@ -170,7 +170,7 @@ final class KvCliTest {
   }
 
   @Test
-  void warnsThatAWriteWithoutAnAnswerOverGrpcMayBeApplied() {
+  void warnsThatAWriteWithoutAResponseOverGrpcMayBeApplied() {
     try (FakeRaftKv fake = FakeRaftKv.start();
         GrpcKeys keys =
             new GrpcKeys(

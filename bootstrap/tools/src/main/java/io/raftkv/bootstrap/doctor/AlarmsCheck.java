@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** The check of the running nodes' own alarms, such as a full store or another secret of tokens. */
+/** The check of the running nodes' own alarms, such as a full store or differing JWT secrets. */
 final class AlarmsCheck implements Check {
   private static final String SUBJECT = "alarms";
 

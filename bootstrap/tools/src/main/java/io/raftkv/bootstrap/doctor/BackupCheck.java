@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The check of the place of backups: whether files can be written, read back and removed there, and
+ * The check of the backup store: whether files can be written, read back and removed there, and
  * whether backups are encrypted.
  */
 final class BackupCheck implements Check {

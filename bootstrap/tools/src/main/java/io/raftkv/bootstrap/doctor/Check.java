@@ -2,7 +2,10 @@ package io.raftkv.bootstrap.doctor;
 
 import java.util.List;
 
-/** A check that disturbs no running server and changes nothing. It may block for seconds. */
+/**
+ * One check of {@code raftkv doctor}, which disturbs no running server and changes nothing. It may
+ * block for seconds.
+ */
 interface Check {
   /** Returns the findings, at least one. */
   List<Finding> look();

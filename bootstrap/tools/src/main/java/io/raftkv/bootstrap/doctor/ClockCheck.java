@@ -63,7 +63,7 @@ final class ClockCheck implements Check {
                 command -> TIME_SERVICES.contains(String.valueOf(Path.of(command).getFileName())));
   }
 
-  /** Judges the clock if no other node can be reached, by whether a service synchronizes it. */
+  /** Evaluates the clock if no other node can be reached, by whether a service synchronizes it. */
   Finding alone(boolean kept) {
     if (kept) {
       return Finding.ok(SUBJECT, "a service of this machine synchronizes it");

@@ -74,7 +74,7 @@ final class DiskCheck implements Check {
     return findings;
   }
 
-  /** Judges the kind of file system by its name. */
+  /** Evaluates the kind of file system by its name. */
   Finding kind(String type, String text) {
     String name = type.toLowerCase(Locale.ROOT);
     if (MEMORY.contains(name)) {
@@ -99,7 +99,7 @@ final class DiskCheck implements Check {
     return Finding.ok(setting, text);
   }
 
-  /** Judges the free space, out of the size of the file system, both in bytes. */
+  /** Evaluates the free space, out of the size of the file system, both in bytes. */
   Finding room(long free, long size) {
     String text = free / MIB + " MiB of " + size / MIB + " MiB are free";
     if (free < ROOM_NEEDED) {
@@ -114,7 +114,6 @@ final class DiskCheck implements Check {
         : Finding.ok(setting, text);
   }
 
-  /** Judges the speed of syncs. */
   Finding speed(SyncProbe.Speed speed) {
     String text =
         speed.syncs()

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The checks of all that a server with a given configuration needs. */
+/** Runs the checks of {@code raftkv doctor} for a server's configuration. */
 public final class Doctor {
   private final List<Check> checks = new ArrayList<>();
 

@@ -1,20 +1,17 @@
 package io.raftkv.bootstrap.doctor;
 
 /**
- * The finding of a check.
+ * One result of a check of {@code raftkv doctor}.
  *
  * @param subject the subject, as a word or a setting's name
  * @param text the state of the subject
  * @param advice how to correct it; empty if all is well
  */
 public record Finding(Level level, String subject, String text, String advice) {
-  /** The severity of a finding. */
   public enum Level {
-    /** All is well. */
     OK,
     /** A problem that may show only when it matters. */
     WARN,
-    /** A failure. */
     FAIL
   }
 

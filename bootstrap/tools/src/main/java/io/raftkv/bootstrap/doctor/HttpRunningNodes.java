@@ -27,11 +27,11 @@ import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** The neighbours that answer by HTTP. It asks only for what is open to everyone. */
+/** Finds the running nodes over HTTP. It sends only requests that need no credentials. */
 final class HttpRunningNodes implements RunningNodes {
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  /** The mark of a node: only RaftKV has it in its answers. */
+  /** The mark of a node: only RaftKV has it in its responses. */
   private static final String MARK = "\"service\":\"RaftKV\"";
 
   private final Configuration settings;
@@ -115,7 +115,7 @@ final class HttpRunningNodes implements RunningNodes {
                                     alarms(response.body()))));
   }
 
-  /** Returns the codes in the field {@code alarms} of a node's answer. */
+  /** Returns the codes in the field {@code alarms} of a node's response. */
   static List<String> alarms(String answer) {
     List<String> codes = new ArrayList<>();
     try (JsonParser parser = new JsonFactory().createParser(answer)) {

@@ -21,7 +21,6 @@ final class ListeningProcesses {
 
   private ListeningProcesses() {}
 
-  /** A process that listens on a port. */
   record Owner(long id, String name) {
     @Override
     public String toString() {

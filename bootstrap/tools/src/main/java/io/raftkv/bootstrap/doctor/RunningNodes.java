@@ -18,12 +18,10 @@ interface RunningNodes {
    * @param alarms the codes of the node's alarms
    */
   record Node(String place, Duration ahead, List<String> alarms) {
-    /** Keeps its own copy of the list. */
     public Node {
       alarms = List.copyOf(alarms);
     }
 
-    /** Creates a node without alarms. */
     Node(String place, Duration ahead) {
       this(place, ahead, List.of());
     }

@@ -9,8 +9,8 @@ import java.time.Duration;
 import org.HdrHistogram.Histogram;
 
 /**
- * A measurement of syncs. It writes and syncs as the log does. Its file loses its name as soon as
- * it is created, so nothing is left, however the process ends.
+ * Measures the fsync latency of a disk. It writes and syncs as the log does. Its file loses its
+ * name as soon as it is created, so nothing is left, however the process ends.
  */
 final class SyncProbe {
   private static final int SYNCS = 300;

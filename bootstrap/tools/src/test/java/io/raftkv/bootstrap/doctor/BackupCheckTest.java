@@ -22,7 +22,7 @@ final class BackupCheckTest {
   }
 
   @Test
-  void theCheckWritesToThePlaceAndLeavesNoFile() throws IOException {
+  void theCheckWritesToTheBackupStoreAndLeavesNoFile() throws IOException {
     Files.writeString(folder.resolve("raftkv-0a1b2c3d-20261217T192302Z-r12.rkv"), "");
     List<Finding> findings = check(folder);
     assertEquals("OK backup.to", Checked.brief(findings));

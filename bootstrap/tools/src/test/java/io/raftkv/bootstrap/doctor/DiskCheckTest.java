@@ -34,13 +34,13 @@ final class DiskCheckTest {
     "fuseblk,WARN",
     "CIFS,WARN"
   })
-  void theTypeOfTheFileSystemIsJudged(String type, Level level) {
+  void theTypeOfTheFileSystemIsChecked(String type, Level level) {
     assertEquals(level, check(folder).kind(type, "it is on it").level());
   }
 
   @ParameterizedTest
   @CsvSource({"63,100000,FAIL", "900,4000,WARN", "5000,100000,WARN", "20000,100000,OK"})
-  void freeSpaceIsJudgedByTheNeedsOfTheLog(long free, long size, Level level) {
+  void freeSpaceIsCheckedAgainstTheNeedsOfTheLog(long free, long size, Level level) {
     assertEquals(level, check(folder).room(free * MIB, size * MIB).level());
   }
 

@@ -20,7 +20,7 @@ final class MachineCheckTest {
   }
 
   @Test
-  void memoryAndOpenFilesAreJudged() {
+  void memoryAndOpenFilesAreChecked() {
     assertEquals("OK memory, OK open files", look(4 * GIB, GIB, Long.MAX_VALUE));
     assertEquals("WARN memory, OK open files", look(4 * GIB, 4 * GIB, 65_536));
     assertEquals("WARN memory, OK open files", look(GIB / 4, GIB / 16, 20_000));

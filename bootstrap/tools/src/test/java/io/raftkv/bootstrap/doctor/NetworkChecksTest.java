@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class NetworkChecksTest {
   private static final ListeningProcesses.Owner OTHER = new ListeningProcesses.Owner(42, "other");
 
-  /** Neighbours with fixed answers. */
+  /** Running nodes with fixed responses. */
   private record FixedNeighbours(boolean runs, List<Node> others) implements RunningNodes {
     @Override
     public Optional<Node> here() {

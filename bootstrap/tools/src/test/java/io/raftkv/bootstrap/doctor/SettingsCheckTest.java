@@ -62,7 +62,7 @@ final class SettingsCheckTest {
   }
 
   @Test
-  void theSizeOfAClusterIsJudged() {
+  void theSizeOfAClusterIsChecked() {
     String two = "--raft.initial-cluster=node1=localhost:7000,n2=localhost:7001";
     assertEquals("WARN raft.initial_cluster", look(LOCAL, "--raft.enabled", two));
     assertEquals("OK settings", look(LOCAL, "--raft.enabled", two + ",n3=localhost:7002"));

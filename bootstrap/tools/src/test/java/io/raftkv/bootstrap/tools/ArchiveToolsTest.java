@@ -36,7 +36,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the tools that read backups from the place where they are kept. */
+/** Tests the tools that read backups from a backup store. */
 final class ArchiveToolsTest {
   private static final String PUBLIC =
       "age1s7n9685dwqnc39e2u9r807rw0tvern8sanxmpxd8njtwvzxag3jsvza7cy";

@@ -213,7 +213,7 @@ final class ToolsTest {
     void happen() throws IOException;
   }
 
-  /** Runs a dump whose output fails with the fault, and returns its standard error. */
+  /** Runs a dump whose output fails with the injected fault, and returns its standard error. */
   private String dumpWith(Fault fault) {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     OutputStream out =

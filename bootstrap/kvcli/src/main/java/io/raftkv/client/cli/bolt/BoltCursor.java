@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** The elements of a bucket, from the last to the first. */
+/** A cursor over the elements of a bbolt bucket, from the last to the first. */
 public final class BoltCursor {
   /** More levels than any tree has, so that a damaged file cannot lead in circles. */
   private static final int LEVELS_MAX = 64;

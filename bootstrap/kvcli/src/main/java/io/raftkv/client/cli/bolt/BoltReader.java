@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of bbolt. Only the pages on the way to the current element are in memory, so the file may
- * have any size. Not thread-safe.
+ * A reader of a bbolt database file. Only the pages on the way to the current element are in
+ * memory, so the file may have any size. Not thread-safe.
  *
  * <p>Format: https://github.com/etcd-io/bbolt, version 2. Numbers have the byte order of the
  * machine that wrote the file, which is little-endian on all that etcd supports. The first page

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * A page of a tree. A leaf has keys with values, and a branch has the first keys of the pages below
- * it. After the header come fixed records with the places and sizes of the keys.
+ * A page of a bbolt B+ tree. A leaf has keys with values, and a branch has the first keys of the
+ * pages below it. After the header come fixed records with the offsets and sizes of the keys.
  */
 final class Page {
   static final int HEADER = 16;

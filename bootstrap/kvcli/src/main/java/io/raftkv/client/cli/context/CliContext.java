@@ -161,7 +161,6 @@ public final class CliContext {
     return err;
   }
 
-  /** Returns the prompt that asks for passwords. */
   PasswordSource.Prompt prompt() {
     return prompt;
   }

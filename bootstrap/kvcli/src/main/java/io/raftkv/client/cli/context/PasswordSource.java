@@ -27,7 +27,6 @@ public final class PasswordSource {
       description = "read passwords from standard input, one per line, instead of asking for them")
   private boolean fromInput;
 
-  /** A prompt for passwords. */
   @FunctionalInterface
   public interface Prompt {
     /**

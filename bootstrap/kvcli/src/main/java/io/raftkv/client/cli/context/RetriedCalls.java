@@ -7,8 +7,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a command that outlasts an outage of its servers. The caller repeats a request
- * until it has an answer. Each outage is reported once. Not thread-safe.
+ * HTTP calls with backoff, for commands that must survive an outage of the servers. The caller
+ * repeats a request until it has a response. Each outage is reported once. Not thread-safe.
  */
 public final class RetriedCalls implements AutoCloseable {
   private static final long PAUSE_FIRST_MILLIS = 100;
@@ -24,7 +24,7 @@ public final class RetriedCalls implements AutoCloseable {
     this.server = cli.connect();
   }
 
-  /** Returns the longest time to wait for an answer. */
+  /** Returns the longest time to wait for a response. */
   public Duration timeout() {
     return server.timeout();
   }

@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The terminal on standard error. A shell command looks for it, since Java only tells whether
- * standard input and standard output are both a terminal.
+ * Detects the terminal on standard error. This takes a shell command, since Java only reports
+ * whether standard input and standard output are both a terminal.
  */
 public final class ErrorTerminal {
   private static final int DEFAULT_WIDTH = 80;

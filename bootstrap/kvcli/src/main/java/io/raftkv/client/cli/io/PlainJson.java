@@ -16,8 +16,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * JSON for the answers of servers and the results of commands. The results equal those of {@link
- * JsonText}, whose mapper takes too long to create for a short command.
+ * A fast-starting JSON reader and writer for responses and command output. The results equal those
+ * of {@link JsonText}, whose mapper takes too long to create for a short command.
  */
 public final class PlainJson {
   private static final JsonFactory STREAMS = new JsonFactory();

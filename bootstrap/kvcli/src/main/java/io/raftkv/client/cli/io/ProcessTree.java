@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A command and all processes that it has started, directly or not. Without a {@link Subreaper},
- * the tree misses a process whose parent ends before the next call of {@link #isAlive}. For one
- * thread, and one tree at a time.
+ * the tree misses a process whose parent ends before the next call of {@link #isAlive}. Not
+ * thread-safe; only one tree may exist at a time.
  */
 public final class ProcessTree implements AutoCloseable {
   private final @Nullable Subreaper subreaper;
@@ -27,7 +27,6 @@ public final class ProcessTree implements AutoCloseable {
     this.command = builder.start();
   }
 
-  /** Starts the command. */
   public static ProcessTree start(ProcessBuilder builder) throws IOException {
     Subreaper subreaper = Subreaper.begin();
     try {

@@ -12,9 +12,9 @@ import org.jline.utils.Signals;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The signals that ask the process to end. They wait in a queue, with other events, instead of
- * ending the process. So the process can give back a lock first. Closing this object restores the
- * usual effect of the signals.
+ * A handler for SIGINT, SIGTERM and SIGHUP. The signals wait in a queue, with other events, instead
+ * of ending the process. So the process can give back a lock first. Closing this object restores
+ * the usual effect of the signals.
  */
 public final class StopSignals implements AutoCloseable {
   private static final List<String> NAMES = List.of("INT", "TERM", "HUP");
@@ -25,7 +25,6 @@ public final class StopSignals implements AutoCloseable {
   private @Nullable Signal first; // guarded by this
   private @Nullable Thread waiting; // guarded by this
 
-  /** A signal that has arrived. */
   public record Signal(String name) {
     /** Returns the exit code of a process that this signal ends. */
     public int exitCode() {

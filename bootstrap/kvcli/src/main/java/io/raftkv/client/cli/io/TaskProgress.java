@@ -38,7 +38,6 @@ public final class TaskProgress implements AutoCloseable {
   private @Nullable ProgressBar bar;
   private @Nullable Line line;
 
-  /** The unit in which progress is counted. */
   public enum Unit {
     MEBIBYTES(" MiB", 1 << 20),
     KEYS(" keys", 1),

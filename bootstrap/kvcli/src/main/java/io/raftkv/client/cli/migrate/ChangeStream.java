@@ -3,7 +3,7 @@ package io.raftkv.client.cli.migrate;
 import io.raftkv.client.cli.io.CliException;
 import java.util.List;
 
-/** A stream of the changes of a store, which waits while its reader is slow. */
+/** A watch on the source of a copy, with backpressure while its reader is slow. */
 public interface ChangeStream extends AutoCloseable {
   /** A message of a stream to its reader. */
   sealed interface Message {

@@ -83,7 +83,7 @@ public final class CopiedLeases implements AutoCloseable {
    * Creates the leases that have no keys, which their programs may use later. A failure does not
    * end the copy, because only an administrator of etcd may list the leases.
    *
-   * @param problems learns of a failure
+   * @param problems receives the message of a failure
    * @return the number of leases that were created
    */
   int bringWithoutKeys(Consumer<String> problems) {
@@ -183,7 +183,7 @@ public final class CopiedLeases implements AutoCloseable {
     }
   }
 
-  /** Returns the leases that the source has. While it is away, none of its leases ends. */
+  /** Returns the leases that the source has. While it is unreachable, none of its leases ends. */
   private static Set<Long> living(LeaseSource source, Collection<Long> leases) {
     try {
       return source.living(leases);

@@ -11,7 +11,7 @@ import java.util.Set;
 
 /**
  * The writer of copied keys. It collects changes, writes them in one step, and repeats the step
- * while the target is away. Of several changes to one key, it writes only the last.
+ * while the target is unreachable. Of several changes to one key, it writes only the last.
  */
 public final class CopyWriter {
   private static final Duration PAUSE = Duration.ofMillis(500);

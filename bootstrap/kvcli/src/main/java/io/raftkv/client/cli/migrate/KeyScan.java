@@ -2,7 +2,9 @@ package io.raftkv.client.cli.migrate;
 
 import java.util.Iterator;
 
-/** The keys of a store with a prefix, as they are read. Reading may fail with a CliException. */
+/**
+ * An iterator over the keys of a store that have a prefix. Reading may fail with a CliException.
+ */
 public interface KeyScan extends Iterator<KeyState> {
   /** The total of a scan that does not know it. */
   long UNKNOWN = -1;

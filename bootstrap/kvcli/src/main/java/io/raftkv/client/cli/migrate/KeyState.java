@@ -5,7 +5,7 @@ import io.raftkv.client.cli.io.TerminalText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key of a store: its value, or its absence.
+ * A key in a copy between stores: its value, or its absence.
  *
  * @param value null if the key does not exist
  * @param lease the lease that the key is attached to; 0 for none

@@ -4,7 +4,10 @@ import io.raftkv.client.cli.io.CliException;
 import java.util.Collection;
 import java.util.Set;
 
-/** The leases of a source. Calls block, and fail with a {@link CliException}. Not thread-safe. */
+/**
+ * The leases in the source of a copy. Calls block, and fail with a {@link CliException}. Not
+ * thread-safe.
+ */
 public interface LeaseSource extends AutoCloseable {
   /** Returns the whole time to live of a lease in seconds, or 0 if the lease has ended. */
   long timeToLive(long lease);

@@ -155,7 +155,6 @@ public final class Mirror {
     return interruptible(signals, () -> copy(writer), "the copy is not complete, so start again");
   }
 
-  /** Copies all keys. */
   private Copied copy(CopyWriter writer) {
     KeyScan keys = from.scan(prefix, preparation.check(progress));
     String low = to.prepare(prefix, keys.revision());

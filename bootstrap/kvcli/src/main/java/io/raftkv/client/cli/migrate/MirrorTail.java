@@ -5,7 +5,10 @@ import io.raftkv.client.cli.io.StopSignals;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the changes of a store to another one, in their order, until the user ends it. */
+/**
+ * Applies the changes of a store to the target of a {@link Mirror}, in their order, until the user
+ * ends it.
+ */
 public final class MirrorTail {
   private static final Duration PATIENCE = Duration.ofMillis(200);
   private static final Duration PAUSE = Duration.ofSeconds(1);

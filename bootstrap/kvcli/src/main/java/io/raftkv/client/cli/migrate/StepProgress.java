@@ -3,7 +3,7 @@ package io.raftkv.client.cli.migrate;
 import io.raftkv.client.cli.context.CliContext;
 import io.raftkv.client.cli.io.TaskProgress;
 
-/** The progress bar of a task in several steps. The bar makes room for messages. */
+/** The progress bar of a copy, which has several steps. The bar makes room for messages. */
 public final class StepProgress implements AutoCloseable {
   private static final long UNKNOWN = -1;
 
@@ -17,7 +17,6 @@ public final class StepProgress implements AutoCloseable {
     this.bar = cli.progress(step, TaskProgress.Unit.KEYS);
   }
 
-  /** Begins the next step. */
   public void begin(String name, long keys) {
     step = name;
     total = keys;

@@ -14,15 +14,14 @@ import org.jline.reader.impl.history.DefaultHistory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The earlier lines of a shell, without lines that may hold secrets. Only the owner can read the
- * file.
+ * The history of {@code kvcli shell}, without lines that may hold secrets. Only the owner can read
+ * the file.
  */
 final class ShellHistory extends DefaultHistory {
   private static final Pattern SECRET =
       Pattern.compile(
           "(^|\\s)(--token|--api-key)\\b|(^|\\s)(login|password)(\\s|$)|rftkv_|password-stdin");
 
-  /** Returns whether the line may hold a secret. */
   static boolean isSecret(String line) {
     return SECRET.matcher(line).find();
   }

@@ -16,7 +16,7 @@ import org.jline.reader.impl.DefaultParser;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** The commands of a shell, one per line. Not thread-safe. */
+/** The interpreter of {@code kvcli shell}, which runs one command per line. Not thread-safe. */
 public final class ShellLines {
   private static final Set<String> ENDS = Set.of("exit", "quit");
 

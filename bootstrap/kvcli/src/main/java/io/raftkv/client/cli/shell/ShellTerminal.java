@@ -13,7 +13,7 @@ import org.jline.terminal.Terminal;
 import org.jline.terminal.TerminalBuilder;
 import org.jspecify.annotations.Nullable;
 
-/** The interactive shell at a terminal. */
+/** The line editor and prompt of {@code kvcli shell} at a terminal. */
 final class ShellTerminal {
   private static final int HISTORY_LINES = 1000;
 

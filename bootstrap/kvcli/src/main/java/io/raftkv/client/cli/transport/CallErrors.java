@@ -11,18 +11,18 @@ import java.time.Duration;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
-/** Messages for requests that no server has answered. */
+/** The messages for failed HTTP requests, and which requests are safe to repeat. */
 public final class CallErrors {
   private CallErrors() {}
 
-  /** Returns whether the fault occurred before a server could read the request. */
+  /** Returns whether the error occurred before a server could read the request. */
   static boolean isBeforeRequest(IOException fault) {
     return fault instanceof ConnectException
         || fault instanceof HttpConnectTimeoutException
         || fault instanceof SSLHandshakeException;
   }
 
-  /** Returns the reason why a server gave no answer. */
+  /** Returns the reason why a server sent no response. */
   static String reason(URI server, IOException fault, Duration timeout) {
     return switch (fault) {
       case ConnectException refused -> unreachable(server, refused);
@@ -66,8 +66,8 @@ public final class CallErrors {
   }
 
   /**
-   * Returns the fault of a request without an answer. The message warns if the request may still
-   * have taken effect.
+   * Returns the exception for a request without a response. The message warns if the request may
+   * still have taken effect.
    */
   static CliException noAnswer(String method, String target, String what) {
     String doubt = "; the write may or may not have been applied: read before you repeat it";
@@ -80,8 +80,8 @@ public final class CallErrors {
   }
 
   /**
-   * Returns the server's message. If it tells how a program signs in, the text for users of kvcli
-   * replaces that part.
+   * Returns the server's message. If the message explains how a program signs in, the text for
+   * users of kvcli replaces that part.
    */
   public static String message(String fromServer) {
     int remedy = fromServer.indexOf("; send ");

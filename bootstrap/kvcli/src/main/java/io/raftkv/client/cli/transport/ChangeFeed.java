@@ -30,7 +30,7 @@ public interface ChangeFeed extends AutoCloseable {
   void close();
 
   /**
-   * Returns the fault for a start revision that the server no longer has.
+   * Returns the exception for a start revision that the server no longer has.
    *
    * @param oldest the oldest revision that the server has; 0 if unknown
    */

@@ -55,7 +55,6 @@ public final class Download implements HttpResponse.BodyHandler<byte[]> {
     }
   }
 
-  /** Returns the number of bytes received so far. */
   public long received() {
     return received.get();
   }

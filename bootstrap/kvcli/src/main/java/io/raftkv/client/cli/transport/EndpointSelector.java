@@ -15,9 +15,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The choice of one server among several. It asks each server whether it is ready, so that a
- * stopped or removed server never gets a write, whose outcome would be unknown. A server that does
- * not answer soon does not hold up the others.
+ * Selects the server for a request among several. It asks each server whether it is ready, so that
+ * a stopped or removed server never gets a write, whose outcome would be unknown. A server that
+ * does not answer soon does not hold up the others.
  */
 final class EndpointSelector {
   /** The time after which the next server is asked as well. */
@@ -31,10 +31,10 @@ final class EndpointSelector {
   private final Duration timeout;
 
   /**
-   * Creates a choice.
+   * Creates a selector.
    *
    * @param probe sends {@code GET /ready} to a server
-   * @param timeout the longest time to wait for the first answer
+   * @param timeout the longest time to wait for the first response
    */
   EndpointSelector(Function<URI, CompletableFuture<HttpResponse<byte[]>>> probe, Duration timeout) {
     this.probe = probe;
@@ -46,7 +46,7 @@ final class EndpointSelector {
     READY,
     /** The server is not ready, but may be soon, for example after an election. */
     SOON_READY,
-    /** The server is out of use, or the answer is not from a RaftKV server. */
+    /** The server is out of use, or the response is not from a RaftKV server. */
     OUT_OF_USE,
     /** The server did not answer. */
     SILENT

@@ -81,7 +81,7 @@ final class EventParser {
       case "data" -> data.append(value).append('\n');
       case "id" -> id = value.indexOf('\0') < 0 ? value : id;
       default -> {
-        // Other fields are ignored, also retry: WatchStream has its own pauses.
+        // Other fields are ignored, also retry: SseWatch has its own pauses.
       }
     }
   }

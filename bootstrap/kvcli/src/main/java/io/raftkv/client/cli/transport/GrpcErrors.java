@@ -24,7 +24,7 @@ public final class GrpcErrors {
   private final String serverNames;
 
   /**
-   * Creates the faults for calls to some servers.
+   * Creates the factory for calls to some servers.
    *
    * @param serverNames the servers, as text for messages
    */

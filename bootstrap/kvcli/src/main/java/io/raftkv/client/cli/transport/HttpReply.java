@@ -7,7 +7,7 @@ import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.util.Set;
 
-/** A response of any status. */
+/** An HTTP response of any status, with its whole body. */
 public record HttpReply(int status, HttpHeaders headers, Body body) {
   /**
    * The codes of refusals that change nothing, and that another server may not share. {@code
@@ -55,7 +55,7 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
   }
 
   /**
-   * Returns this answer if the request succeeded.
+   * Returns this reply if the request succeeded.
    *
    * @throws CliException with the server's message if the request failed
    */
@@ -66,7 +66,7 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
     throw fault();
   }
 
-  /** Returns the fault of a request that has failed, with the server's message. */
+  /** Returns the exception for a request that has failed, with the server's message. */
   public CliException fault() {
     String message = json().path("error").asText();
     return new CliException(
@@ -76,7 +76,6 @@ public record HttpReply(int status, HttpHeaders headers, Body body) {
             : CallErrors.message(message));
   }
 
-  /** The bytes of a response body. */
   static final class Body {
     private final byte[] bytes;
 

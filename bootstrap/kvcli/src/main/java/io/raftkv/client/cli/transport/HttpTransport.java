@@ -35,7 +35,7 @@ public final class HttpTransport implements AutoCloseable {
 
   private static final byte[] NOTHING = {};
 
-  /** The time after an answer in which a server is not asked again whether it is ready. */
+  /** The time after a response in which a server is not asked again whether it is ready. */
   private static final Duration RECENT = Duration.ofSeconds(1);
 
   /** Requests on the state of the server that answers, ready or not. */
@@ -98,7 +98,7 @@ public final class HttpTransport implements AutoCloseable {
   }
 
   /**
-   * Sends a request and returns the answer.
+   * Sends a request and returns the response.
    *
    * @throws CliException if no server answers
    */
@@ -194,7 +194,7 @@ public final class HttpTransport implements AutoCloseable {
     return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray());
   }
 
-  /** Returns the longest time to wait for an answer. */
+  /** Returns the longest time to wait for a response. */
   public Duration timeout() {
     return timeout;
   }
@@ -220,8 +220,8 @@ public final class HttpTransport implements AutoCloseable {
   /**
    * The result of a request to one server.
    *
-   * @param answer the answer, or null if there is none
-   * @param reason the reason why another server may do better; empty if the answer is final
+   * @param answer the reply, or null if there is none
+   * @param reason the reason why another server may do better; empty if the reply is final
    */
   private record Attempt(@Nullable HttpReply answer, String reason) {}
 
@@ -237,7 +237,7 @@ public final class HttpTransport implements AutoCloseable {
     return only.answer();
   }
 
-  /** Asks one server after the other, until one of them does not refuse for reasons of its own. */
+  /** Tries one server after the other, until one of them does not refuse for reasons of its own. */
   private HttpReply callInTurn(String method, String target, byte[] body, Exchange exchange) {
     boolean aboutOneServer = ABOUT_ONE_SERVER.contains(target);
     long end = System.nanoTime() + timeout.toNanos();
@@ -331,8 +331,8 @@ public final class HttpTransport implements AutoCloseable {
   }
 
   /**
-   * Returns whether the answer is not from a RaftKV server. If a proxy may have removed the marks
-   * of one, another request decides. A proxy that wants credentials is not a foreign server.
+   * Returns whether the reply is not from a RaftKV server. If a proxy may have removed the marks of
+   * one, another request decides. A proxy that wants credentials is not a foreign server.
    */
   private boolean isForeign(URI server, HttpReply answer) throws InterruptedException {
     if (NonRaftKvDetector.isMarked(answer) || answer.status() == 401 || answer.status() == 403) {

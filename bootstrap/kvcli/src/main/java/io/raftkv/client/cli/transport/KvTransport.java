@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public interface KvTransport extends AutoCloseable {
   /**
-   * A value with its place in the history.
+   * A value with its version and revision.
    *
    * @param version the version of the key, as {@code cas} expects it
    * @param revision the revision of the store that wrote the value
@@ -87,7 +87,6 @@ public interface KvTransport extends AutoCloseable {
    */
   record TimeLeft(Map<String, ?> fields, @Nullable String text) {}
 
-  /** Returns the remaining time to live of a key. */
   TimeLeft timeToLive(String key);
 
   /** Sets the time to live of a key, in Go's notation. {@code 0s} removes it. */
@@ -96,7 +95,7 @@ public interface KvTransport extends AutoCloseable {
   @Override
   void close();
 
-  /** Returns the fault for a key that has another version than expected. */
+  /** Returns the exception for a key that has another version than expected. */
   static CliException mismatch(long current) {
     return new CliException(
         CliException.REFUSED, "version mismatch: the key is at version " + current);

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The detection of servers that are not RaftKV servers, from their answers. */
+/** Recognizes from a response that the server is not a RaftKV server. */
 final class NonRaftKvDetector {
   private static final int NO_CONTENT = 204;
   private static final int WORDS_MAX = 60;
@@ -18,9 +18,9 @@ final class NonRaftKvDetector {
   private NonRaftKvDetector() {}
 
   /**
-   * Returns whether the answer has the marks of a RaftKV server. Each answer of one has an {@code
-   * X-Request-ID}, which other servers may send as well. If a proxy removes headers, an answer of a
-   * RaftKV server may lack the marks.
+   * Returns whether the response has the marks of a RaftKV server. Each of its responses has an
+   * {@code X-Request-ID}, which other servers may send as well. If a proxy removes headers, a
+   * response of a RaftKV server may lack the marks.
    */
   static boolean isMarked(HttpReply answer) {
     HttpHeaders headers = answer.headers();
@@ -36,7 +36,7 @@ final class NonRaftKvDetector {
     return name.regionMatches(true, 0, "X-Raft-", 0, "X-Raft-".length());
   }
 
-  /** Returns whether an answer to {@code GET /ready} is from a RaftKV server. */
+  /** Returns whether a response to {@code GET /ready} is from a RaftKV server. */
   static boolean hasStatus(HttpReply answer) {
     JsonNode status = answer.json();
     return status.path("state").isTextual() && status.path("leader").isTextual();

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of changes over HTTP. If the connection is lost, the next server continues the stream
- * right after the last change that the reader took. Not thread-safe.
+ * A watch over HTTP, read as server-sent events. If the connection is lost, the next server
+ * continues the stream right after the last change that the reader took. Not thread-safe.
  */
 public final class SseWatch {
   /**
@@ -52,8 +52,8 @@ public final class SseWatch {
   /**
    * Creates a stream, which {@link #run} reads.
    *
-   * @param resumes whether the stream continues after a lost connection; if not, the loss is a
-   *     fault
+   * @param resumes whether the stream continues after a lost connection; if not, the loss is an
+   *     error
    * @param hint prints a message when a connection is lost
    */
   public SseWatch(

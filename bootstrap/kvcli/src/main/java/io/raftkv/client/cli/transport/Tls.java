@@ -42,7 +42,7 @@ public final class Tls {
   /**
    * Returns the TLS settings of all connections. Connections check the server's name in any case.
    *
-   * @param caCert the authorities to trust, or null for the default of Java
+   * @param caCert the CAs to trust, or null for the default of Java
    * @param cert the client's certificate with any intermediate certificates, or null
    * @param key the private key of {@code cert}, or null if there is no certificate
    * @throws CliException if a file cannot be used; the message names the file

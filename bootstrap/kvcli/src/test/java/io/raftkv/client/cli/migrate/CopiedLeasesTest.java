@@ -89,7 +89,7 @@ final class CopiedLeasesTest {
     to.end(8);
     writer.add(from.scan("", 0).next());
     from.with("d", 8);
-    copy(); // the write of d tells that the lease has ended
+    copy(); // the write of d reveals that the lease has ended
     writer.restoreLost(from, "", 0);
     assertEquals(from.keys, to.keys);
     assertEquals(from.leases, to.leases);

@@ -133,7 +133,7 @@ final class BadServerTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"put a b", "delete a", "get a", "list", "cas a 0 b", "ttl a", "stats", "ready"})
-  void refusesTheAnswerOfAnotherWebServer(String line) throws IOException {
+  void refusesTheResponseOfAnotherWebServer(String line) throws IOException {
     String page = "<html><title>Intranet</title></html>";
     try (CannedServer other = CannedServer.answering(_ -> new Reply(200, page, true))) {
       Ended ended = cli(address(other), line.split(" "));

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 
-/** A server with prepared answers that records its requests. */
+/** An HTTP server with prepared responses that records its requests. */
 public final class CannedServer implements AutoCloseable {
   private final HttpServer server;
   private final Function<String, Reply> answers;
@@ -48,7 +48,7 @@ public final class CannedServer implements AutoCloseable {
     return new CannedServer(HttpServer.create(anyPort(host), 0), request -> Reply.ok(answer));
   }
 
-  /** Creates a server that maps a request, as {@link #requests} returns it, to an answer. */
+  /** Creates a server that maps a request, as {@link #requests} returns it, to a response. */
   public static CannedServer answering(Function<String, Reply> answers) throws IOException {
     return new CannedServer(HttpServer.create(anyPort("127.0.0.1"), 0), answers);
   }

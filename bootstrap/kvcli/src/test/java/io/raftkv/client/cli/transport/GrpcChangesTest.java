@@ -63,9 +63,9 @@ final class GrpcChangesTest {
     }
   }
 
-  /** A fault must not get lost while the reader handles a change. */
+  /** An error must not get lost while the reader handles a change. */
   @Test
-  void reportsAFaultThatArrivesDuringAChange() {
+  void reportsAnErrorThatArrivesDuringAChange() {
     put("a");
     try (server;
         GrpcChanges changes = changes()) {

@@ -70,7 +70,6 @@ final class BackupOptions {
 
   @Mixin private KeyOptions key = new KeyOptions();
 
-  /** Returns the option for the master key. */
   KeyOptions key() {
     return key;
   }
@@ -103,7 +102,7 @@ final class BackupOptions {
     }
   }
 
-  /** Returns the place at an address. */
+  /** Returns the backup store at an address. */
   BackupStore place(String address) {
     try {
       return BackupLocation.parse(address).open(S3Access.of(endpoint, region, s3Key()));
@@ -211,7 +210,7 @@ final class BackupOptions {
         .toList();
   }
 
-  /** Returns the fault for a place without backups. */
+  /** Returns the exception for a backup store without backups. */
   ToolException none(String place) {
     return new ToolException(
         ToolException.FAILED,

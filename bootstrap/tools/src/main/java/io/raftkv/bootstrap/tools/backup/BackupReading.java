@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 
-/** The complete reading of a backup, with a progress bar. */
+/** Reads and verifies a whole backup, with a progress bar. */
 final class BackupReading {
   private BackupReading() {}
 

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The terminals behind the standard streams, as the shell sees them. Java only tells whether
+ * The terminals behind the standard streams, as the shell sees them. Java only reports whether
  * standard input and output together are a terminal, and native code would need a special
  * permission.
  */

@@ -12,7 +12,7 @@ import me.tongfei.progressbar.ProgressBarConsumer;
 import me.tongfei.progressbar.ProgressBarStyle;
 import org.jspecify.annotations.Nullable;
 
-/** A progress bar for long work, shown only on a terminal until it is closed. For one thread. */
+/** A progress bar for long work, shown only on a terminal until it is closed. Not thread-safe. */
 public final class TerminalProgress implements Progress, AutoCloseable {
   /** The time before the bar appears. Short work needs no bar, and no check for a terminal. */
   private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(400);

@@ -24,14 +24,16 @@ public final class ToolException extends RuntimeException {
     this.text = text;
   }
 
-  /** Returns the fault for output that cannot be written; without a message for a closed pipe. */
+  /**
+   * Returns the exception for output that cannot be written; without a message for a closed pipe.
+   */
   public static ToolException ofOutput(IOException fault) {
     String why = IoErrors.describe(fault);
     return new ToolException(
         FAILED, why.contains("Broken pipe") ? "" : "the output cannot be written: " + why);
   }
 
-  /** Returns the fault for a heap that is too small for the data. */
+  /** Returns the exception for a heap that is too small for the data. */
   public static ToolException ofMemory(OutOfMemoryError fault) {
     return new ToolException(
         FAILED,

@@ -8,7 +8,7 @@ import io.raftkv.application.port.log.OfflineMember;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** Access to a stopped node of a cluster by its folders. */
+/** Opens a stopped cluster node from its folders, as an {@link OfflineMember}. */
 final class StoppedNodes {
   private StoppedNodes() {}
 

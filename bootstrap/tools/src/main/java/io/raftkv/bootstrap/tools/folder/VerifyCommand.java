@@ -91,7 +91,7 @@ public final class VerifyCommand implements Callable<Integer> {
     return 0;
   }
 
-  /** Verifies and prints one group, and returns the fault if it has one. */
+  /** Verifies and prints one group, and returns the error if it has one. */
   private List<ToolException> verify(NodeFolders group) throws IOException {
     MemberVerifier.Result result;
     try (TerminalProgress progress = tools.progress("Verifying")) {
@@ -130,7 +130,7 @@ public final class VerifyCommand implements Callable<Integer> {
                     + " join with empty folders"));
   }
 
-  /** Returns a line for each shard of the table that this node has no files of. */
+  /** Returns a line for each shard in the shard map that this node has no files of. */
   private List<String> absentShards(NodeFolders first, String nodeId) throws IOException {
     List<Long> here = first.shards().stream().map(NodeFolders::shard).toList();
     return StoredShards.table(dataDir, first.keys(), first.member()).live().stream()

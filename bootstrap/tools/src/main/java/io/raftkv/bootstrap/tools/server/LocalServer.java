@@ -29,6 +29,5 @@ public interface LocalServer {
   /** Returns the address of the HTTP API as {@code host:port}; null before the server listens. */
   @Nullable String httpAddress();
 
-  /** Stops the server. */
   void stop();
 }

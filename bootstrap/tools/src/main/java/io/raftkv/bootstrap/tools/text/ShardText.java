@@ -8,7 +8,7 @@ import io.raftkv.domain.shard.Shard;
 public final class ShardText {
   private ShardText() {}
 
-  /** Describes a shard of the table. */
+  /** Describes a shard in the shard map. */
   public static String row(Shard shard) {
     return "shard " + shard.id() + ": " + range(shard.range()) + " on " + nodes(shard);
   }

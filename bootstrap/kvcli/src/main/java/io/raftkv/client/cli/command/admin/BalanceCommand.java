@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The command {@code kvcli shard balance}. */
+/**
+ * The {@code kvcli shard balance} command, which moves replicas to balance the nodes or to drain
+ * one.
+ */
 @Command(
     name = "balance",
     description = {

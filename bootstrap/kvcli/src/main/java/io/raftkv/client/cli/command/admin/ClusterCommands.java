@@ -29,7 +29,6 @@ public final class ClusterCommands {
       description = "Shows and changes the members and the leader of a cluster.")
   private static final class Group {}
 
-  /** Returns the {@code cluster} command with its subcommands. */
   public static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new Nodes(cli))
@@ -46,7 +45,7 @@ public final class ClusterCommands {
     }
   }
 
-  /** Sends a change to the server and returns the answer. */
+  /** Sends a change to the server and returns the response. */
   private static JsonNode change(CliContext cli, String path, Map<String, ?> fields) {
     byte[] body = fields.isEmpty() ? NOTHING : JsonText.of(fields);
     try (HttpTransport server = cli.connect()) {

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The command {@code kvcli shard keep-together}. */
+/** The {@code kvcli shard keep-together} command, which sets, removes and lists no-split ranges. */
 @Command(
     name = "keep-together",
     description = {

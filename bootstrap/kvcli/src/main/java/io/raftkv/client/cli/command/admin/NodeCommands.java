@@ -31,7 +31,9 @@ public final class NodeCommands {
     }
   }
 
-  /** Prints the status in a line that scripts look for, and then the other fields of the answer. */
+  /**
+   * Prints the status in a line that scripts look for, and then the other fields of the response.
+   */
   private static void showStatus(CliContext cli, String path, String goodStatus) {
     show(
         cli,

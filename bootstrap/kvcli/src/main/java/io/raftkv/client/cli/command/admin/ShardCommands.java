@@ -36,7 +36,6 @@ public final class ShardCommands {
       })
   private static final class Group {}
 
-  /** Returns the {@code shard} command with its subcommands. */
   public static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new ListShards(cli))

@@ -27,7 +27,6 @@ public final class ApiKeyCommands {
   @Command(name = "apikey", description = "Lists, creates and revokes API keys.")
   private static final class Group {}
 
-  /** Returns the {@code apikey} command with its subcommands. */
   public static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new ListKeys(cli))

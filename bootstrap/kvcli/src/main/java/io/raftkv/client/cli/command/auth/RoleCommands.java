@@ -43,7 +43,6 @@ public final class RoleCommands {
       })
   private static final class Group {}
 
-  /** Returns the {@code role} command with its subcommands. */
   public static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new ListRoles(cli))

@@ -35,7 +35,6 @@ public final class UserCommands {
   @Command(name = "user", description = "Lists, adds, changes and deletes users.")
   private static final class Group {}
 
-  /** Returns the {@code user} command with its subcommands. */
   public static CommandLine group(CliContext cli) {
     return new CommandLine(new Group())
         .addSubcommand(new ListUsers(cli))

@@ -28,8 +28,9 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The load of a benchmark. It is a closed loop: each caller sends its next request when the last
- * one is answered. The HTTP client's threads run the callers, and one thread starts them and waits.
+ * The load generator of {@code kvcli bench}. It is a closed loop: each caller sends its next
+ * request when the last one is answered. The HTTP client's threads run the callers, and one thread
+ * starts them and waits.
  */
 final class BenchLoad {
   /** The number of significant digits of a latency in microseconds. */
@@ -123,7 +124,6 @@ final class BenchLoad {
     }
   }
 
-  /** Runs the load and returns its result. */
   Result run() {
     long begin = System.nanoTime();
     long end = begin + (plan.ops() > 0 ? Long.MAX_VALUE : plan.duration().toNanos());
@@ -158,7 +158,7 @@ final class BenchLoad {
     }
   }
 
-  /** A caller that waits for each answer before it sends the next request. */
+  /** A caller that waits for each response before it sends the next request. */
   private final class Caller {
     private final URI base;
     private final long end;

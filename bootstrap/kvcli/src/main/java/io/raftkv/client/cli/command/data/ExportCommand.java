@@ -80,7 +80,6 @@ public final class ExportCommand implements Runnable {
     this.cli = cli;
   }
 
-  /** The result of an export. */
   private record Exported(long keys, long revision) {}
 
   @Override

@@ -27,7 +27,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The {@code kvcli import} command, which writes the keys of an exported file to the server. */
+/**
+ * The {@code kvcli import} command, which writes the keys of an exported file, or those of etcd, to
+ * RaftKV.
+ */
 @Command(
     name = "import",
     description = {
@@ -219,7 +222,7 @@ public final class ImportCommand implements Runnable {
     }
   }
 
-  /** Returns whether a server tells its limits. A dry run can check a file without one. */
+  /** Returns whether a server reports its limits. A dry run can check a file without one. */
   private boolean isReachable(RaftKvStore to) {
     try {
       var _ = to.limits();

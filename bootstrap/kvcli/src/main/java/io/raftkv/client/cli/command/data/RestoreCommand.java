@@ -12,7 +12,7 @@ import picocli.CommandLine.Unmatched;
  */
 @Command(name = "restore", description = "Explains how to restore a backup with raftkv restore.")
 public final class RestoreCommand implements Runnable {
-  /** The arguments, which do not change the answer. */
+  /** The arguments, which do not change the message. */
   @Unmatched private List<String> ignored = new ArrayList<>();
 
   @Override

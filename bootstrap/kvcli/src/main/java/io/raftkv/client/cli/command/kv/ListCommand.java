@@ -91,7 +91,7 @@ public final class ListCommand implements Runnable {
       } else {
         found.keys().forEach(key -> cli.out().println(cli.shown(key)));
       }
-      if (found.hasMore() && given == null) { // whoever sets a limit expects it
+      if (found.hasMore() && given == null) { // a user who sets a limit expects the list to be cut
         cli.out().flush();
         cli.hint("There are more keys; --limit 0 lists all");
       }

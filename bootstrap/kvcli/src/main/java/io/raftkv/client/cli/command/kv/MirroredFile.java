@@ -33,7 +33,7 @@ final class MirroredFile {
    * Checks the file, which need not exist.
    *
    * @param mode the octal mode of each written file; null keeps the mode, and gives a new file 600
-   * @throws CliException if the file cannot be replaced, or the mode is none
+   * @throws CliException if the file cannot be replaced, or the mode is invalid
    */
   MirroredFile(Path file, @Nullable String mode) {
     this.file = file;

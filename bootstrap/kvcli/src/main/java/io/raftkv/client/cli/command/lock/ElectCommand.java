@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command {@code elect}. */
+/** The {@code kvcli elect} command, which campaigns in a leader election or observes one. */
 @Command(
     name = "elect",
     description = {
@@ -92,7 +92,7 @@ public final class ElectCommand implements Callable<Integer> {
     }
   }
 
-  /** Stands once. Returns the exit code, or null to stand again. No command runs then. */
+  /** Campaigns once. Returns the exit code, or null to campaign again. No command runs then. */
   private @Nullable Integer stand(
       LockSession contention, LockedProcess process, StopSignals signals) {
     LockSession.Holding holding = contention.acquire(value, null, signals);

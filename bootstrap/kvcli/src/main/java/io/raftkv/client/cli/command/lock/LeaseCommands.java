@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The commands below {@code lease}. */
+/** The {@code kvcli lease} commands, which grant, renew, revoke and show leases. */
 public final class LeaseCommands {
   private static final byte[] NOTHING = {};
 

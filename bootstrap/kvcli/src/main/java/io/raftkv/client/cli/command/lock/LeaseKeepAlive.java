@@ -68,7 +68,7 @@ final class LeaseKeepAlive implements AutoCloseable {
   }
 
   /**
-   * Begins to renew the lease in an answer.
+   * Begins to renew the lease in a response.
    *
    * @param sentAt the {@link System#nanoTime} before the request was sent
    */
@@ -116,7 +116,7 @@ final class LeaseKeepAlive implements AutoCloseable {
     }
   }
 
-  /** Counts from the last request, so that a slow answer leaves no less time for the next one. */
+  /** Counts from the last request, so that a slow response leaves no less time for the next one. */
   private long millisUntilRenewal() {
     return Math.clamp(left().toMillis() - (RENEWALS_PER_LIFE - 1) * interval, 0, interval);
   }

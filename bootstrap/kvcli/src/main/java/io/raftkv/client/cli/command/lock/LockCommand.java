@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command {@code lock}. */
+/** The {@code kvcli lock} command, which runs a program while it holds a lock. */
 @Command(
     name = "lock",
     description = {

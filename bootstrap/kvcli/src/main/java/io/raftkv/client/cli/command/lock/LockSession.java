@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A contender for a lock or an election, with a lease of its own. It waits in many short requests,
- * each of which can go to another server. Its place in the queue is kept meanwhile. After a loss it
- * takes a new lease, and joins the queue at its end. For one thread.
+ * each of which can go to another server. Its position in the queue is kept meanwhile. After a loss
+ * it takes a new lease, and joins the queue at its end. Not thread-safe.
  */
 final class LockSession implements AutoCloseable {
   private static final byte[] NOTHING = {};
@@ -32,7 +32,7 @@ final class LockSession implements AutoCloseable {
   private boolean isLeftToExpire;
   private volatile boolean isClosed;
 
-  /** The loss of a lock, or of a place in its queue. */
+  /** The loss of a lock, or of a position in its queue. */
   record Lost(String why) {}
 
   /** A lock that this contender holds. */
@@ -59,7 +59,6 @@ final class LockSession implements AutoCloseable {
     return "/locks/" + HttpTransport.escaped(name);
   }
 
-  /** Returns the current lease. */
   LeaseKeepAlive lease() {
     return lease;
   }
@@ -136,7 +135,7 @@ final class LockSession implements AutoCloseable {
     return left.compareTo(most) < 0 ? left : most;
   }
 
-  /** Sends one request. Returns null if the lock was not free, or if no server could tell. */
+  /** Sends one request. Returns null if the lock was not free, or if no server responded. */
   private @Nullable Holding ask(RetriedCalls server, String value, Duration wait) {
     Map<String, Object> body = new LinkedHashMap<>();
     body.put("lease", lease.id());
@@ -180,7 +179,7 @@ final class LockSession implements AutoCloseable {
           }
           seen = holder.path("revision").asLong();
         } catch (CliException unavailable) {
-          RetriedCalls.pause(PAUSE_MILLIS); // the lease tells when it is too late
+          RetriedCalls.pause(PAUSE_MILLIS); // the lease's expiry bounds these retries
         }
       }
     }

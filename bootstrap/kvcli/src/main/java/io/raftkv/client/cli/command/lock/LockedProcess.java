@@ -83,7 +83,6 @@ final class LockedProcess {
     }
   }
 
-  /** One run of a command. */
   private final class Run {
     private final ProcessTree tree;
     private final String name;

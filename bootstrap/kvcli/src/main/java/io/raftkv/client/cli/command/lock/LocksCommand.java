@@ -14,7 +14,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The command {@code locks}. It is no subcommand of {@code lock}, which takes any name. */
+/**
+ * The {@code kvcli locks} command, which lists holders and waiters. It is not a subcommand of
+ * {@code lock}, which takes any name.
+ */
 @Command(name = "locks", description = "Lists locks and elections with their holders and waiters.")
 public final class LocksCommand implements Runnable {
   private static final byte[] NOTHING = {};

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options on how to reach a running etcd, and who logs in there. */
+/** The command-line options for the connection to a running etcd: user and TLS files. */
 public final class EtcdAccess {
   private static final int PORT = 2379;
 
@@ -52,7 +52,7 @@ public final class EtcdAccess {
    * Connects to etcd, and logs in if a user is given.
    *
    * @param option the option that names the address
-   * @param timeout the longest time to wait for an answer
+   * @param timeout the longest time to wait for a response
    * @throws CliException if an option has a bad value, or if etcd refuses the user
    */
   public EtcdStore connect(CliContext cli, String option, String given, Duration timeout) {

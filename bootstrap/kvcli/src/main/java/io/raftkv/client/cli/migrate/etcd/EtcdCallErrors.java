@@ -58,7 +58,7 @@ final class EtcdCallErrors {
         "etcd at " + address + " refused: " + reason + "; see --etcd-user and --etcd-cert");
   }
 
-  /** Returns the fault for changes that etcd has compacted before they were read. */
+  /** Returns the exception for changes that etcd has compacted before they were read. */
   CliException compacted() {
     return new CliException(
         CliException.REFUSED,

@@ -48,7 +48,6 @@ public final class EtcdConnection implements AutoCloseable {
   private final EtcdCallErrors faults;
   private final Metadata headers = new Metadata();
 
-  /** A user of etcd. */
   record Login(String name, String password) {}
 
   private EtcdConnection(
@@ -69,7 +68,7 @@ public final class EtcdConnection implements AutoCloseable {
    * Connects to etcd, and logs in if a user is given.
    *
    * @param tls the TLS settings, or null for plain text
-   * @param timeout the longest time to wait for an answer
+   * @param timeout the longest time to wait for a response
    */
   public static EtcdConnection open(
       URI address, @Nullable ChannelCredentials tls, @Nullable Login login, Duration timeout) {
@@ -175,7 +174,7 @@ public final class EtcdConnection implements AutoCloseable {
     }
   }
 
-  /** Calls etcd as {@link #call} does, but throws the fault of gRPC. */
+  /** Calls etcd as {@link #call} does, but throws gRPC's exception. */
   <T> T attempt(Supplier<T> call) {
     try {
       return call.get();

@@ -7,7 +7,7 @@ import io.raftkv.protocol.etcd.KeyValue;
 import io.raftkv.protocol.etcd.RangeResponse;
 import java.util.NoSuchElementException;
 
-/** The keys of etcd with a prefix, at one revision and in the order of their bytes. */
+/** A paged scan of etcd's keys with a prefix, at one revision and in the order of their bytes. */
 final class EtcdKeys implements KeyScan {
   private final EtcdStore etcd;
   private final ByteString prefix;

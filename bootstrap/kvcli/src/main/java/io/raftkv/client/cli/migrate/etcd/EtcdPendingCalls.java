@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The answers to many calls that were sent without waiting for each other. Many leases are renewed
- * in the time of one call this way. Thread-safe.
+ * Collects the responses to pipelined calls to etcd. Many leases are renewed in the time of one
+ * call this way. Thread-safe.
  */
 final class EtcdPendingCalls<T> implements StreamObserver<T> {
   private final int expected;
@@ -45,7 +45,7 @@ final class EtcdPendingCalls<T> implements StreamObserver<T> {
   }
 
   /**
-   * Waits for all answers.
+   * Waits for all responses.
    *
    * @throws io.grpc.StatusRuntimeException if a call fails
    */

@@ -52,7 +52,7 @@ public final class EtcdStore implements LiveSource, CopyTarget {
   private static final int PAGE_KEYS_FIRST = 100;
   private static final int PAGE_FACTOR = 8;
 
-  /** The greatest number of operations that etcd allows in a transaction, unless it is told so. */
+  /** The greatest number of operations that etcd allows in a transaction, by default. */
   private static final int TXN_OPERATIONS_MAX = 128;
 
   private final EtcdConnection connection;
@@ -149,7 +149,7 @@ public final class EtcdStore implements LiveSource, CopyTarget {
   @Override
   public EtcdWatch follow(String prefix, long revision, Consumer<Object> events) {
     connection.reconnectNow();
-    var _ = revision(prefix); // fails if etcd is away, and renews an old token
+    var _ = revision(prefix); // fails if etcd is unreachable, and renews an old token
     ByteString bytes = ByteString.copyFromUtf8(prefix);
     EtcdWatch watch = new EtcdWatch(events, connection.faults());
     var _ = connection.lastingStub(WatchGrpc::newStub).watch(watch);

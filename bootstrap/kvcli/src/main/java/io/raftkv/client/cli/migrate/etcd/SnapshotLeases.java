@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The leases of a file, which never end. Thread-safe.
+ * The leases in a snapshot file of etcd, which never end. Thread-safe.
  *
  * @param seconds the time to live of each lease
  */

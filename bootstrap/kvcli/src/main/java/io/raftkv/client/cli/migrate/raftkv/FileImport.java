@@ -117,7 +117,7 @@ public final class FileImport implements ImportCheck.Keys {
   /**
    * Reads the file, and passes on the keys after the skipped lines.
    *
-   * @param consequence the end of an error message, which tells how much is written
+   * @param consequence the end of an error message, which says how much is written
    */
   private void read(Consumer<KeyState> each, Supplier<String> consequence) {
     line = 0;

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The check that RaftKV takes all keys of a source, before the first one is written. */
+/** The check that RaftKV accepts all keys of a source, before the first one is written. */
 public final class ImportCheck {
   /** The number of refused keys that are named. */
   private static final int NAMED_MAX = 10;
 
-  /** The memory by which a server counts a key, besides its bytes; as in its Footprint. */
+  /** The memory by which a server counts a key, besides its bytes; as in its MemoryEstimate. */
   private static final int KEY_BYTES = 140;
 
   private static final int EXPIRY_BYTES = 80;
@@ -144,7 +144,7 @@ public final class ImportCheck {
       return Math.max(0, quotas.get(quota).bytes() - quotas.get(quota).usedBytes());
     }
 
-    /** Returns which quota is too small, with the cure; null if none is. */
+    /** Returns which quota is too small, with the remedy; null if none is. */
     @Nullable String shortage() {
       for (int i = 0; i < added.length; i++) {
         if (beyond[i] != null) {

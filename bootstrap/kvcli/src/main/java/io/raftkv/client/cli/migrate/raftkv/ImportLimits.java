@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requestBytes the server's {@code performance.max_request_size}
  * @param keyBytes the server's {@code performance.max_key_size}
- * @param isOlder whether the server is too old for {@code /import}, and so tells no rights
+ * @param isOlder whether the server is too old for {@code /import}, and so reports no rights
  * @param etcdBytes the size of a key with its value that {@code POST /import} takes in any case
  * @param rootBytes the size of the caller's root, which the store adds to each key
  */
@@ -133,7 +133,7 @@ public record ImportLimits(
     return blanks;
   }
 
-  /** Sends ever larger requests until an answer names the limit. */
+  /** Sends ever larger requests until a response names the limit. */
   private static int limit(IntFunction<HttpReply> request, int usual, int most) {
     for (int size : new int[] {usual + 1, Math.min(8 * usual, most), most}) {
       HttpReply answer = request.apply(size);
@@ -155,7 +155,7 @@ public record ImportLimits(
         && key.key().isValidUtf8();
   }
 
-  /** Returns why the server refuses to write the key, with the cure; null if it does not. */
+  /** Returns why the server refuses to write the key, with the remedy; null if it does not. */
   @Nullable String objection(KeyState key) {
     int size = key.key().size();
     if (size > keyBytes && key.bytes() > etcdBytes) {

@@ -38,7 +38,7 @@ public record KeyRecord(
   /** The longest time to live that HTTP can express, about 292 years. */
   private static final long TTL_MILLIS_MAX = Long.MAX_VALUE / 1_000_000;
 
-  /** The fault of a line that holds no valid record. The message says why. */
+  /** The exception for a line that holds no valid record. The message says why. */
   static final class BadLine extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -7,7 +7,7 @@ import io.raftkv.client.cli.transport.HttpTransport;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 
-/** The keys of RaftKV with a prefix, at one revision and in the order of their bytes. */
+/** A paged scan of RaftKV's keys with a prefix, at one revision and in the order of their bytes. */
 final class RaftKvKeys implements KeyScan {
   /** Stands for no revision: each page is current, so that writes meanwhile cannot end the scan. */
   static final long LATEST = -1;

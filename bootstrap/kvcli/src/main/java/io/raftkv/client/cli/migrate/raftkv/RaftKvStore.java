@@ -41,14 +41,14 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
   /** The longest time to live of a lease in seconds, a year. */
   private static final long LEASE_SECONDS_MAX = 31_536_000;
 
-  /** The place that a message about a batch names. */
+  /** The index of the refused operation in an error message about a batch. */
   private static final Pattern PLACE = Pattern.compile("^operations\\[([0-9]{1,4})]: ");
 
   private final Supplier<HttpTransport> servers;
   private final HttpTransport server;
   private @Nullable ImportLimits limits;
 
-  /** The fault of a server that has answered, but cannot serve now. */
+  /** The exception for a server that has responded, but cannot serve now. */
   static final class Busy extends CliException {
     private static final long serialVersionUID = 1L;
 
@@ -68,7 +68,7 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
     return "RaftKV";
   }
 
-  /** Returns the longest time to wait for an answer. */
+  /** Returns the longest time to wait for a response. */
   public Duration timeout() {
     return server.timeout();
   }
@@ -83,7 +83,7 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
     return new RaftKvStore(servers);
   }
 
-  /** Returns the limits of the server, as it told them at the first call. */
+  /** Returns the limits of the server, as it reported them at the first call. */
   public ImportLimits limits() {
     if (limits == null) {
       limits = ImportLimits.of(this);
@@ -197,7 +197,9 @@ public final class RaftKvStore implements LiveSource, CopyTarget {
     return living;
   }
 
-  /** Lets revisions leap ahead if the store is empty. Else the leap would end all its watches. */
+  /**
+   * Bumps the revision if the store is empty. In a store with keys, the bump would end all watches.
+   */
   @Override
   public @Nullable String prepare(String prefix, long revision) {
     JsonNode wanted = read("/keys?limit=1&prefix=" + HttpTransport.escaped(prefix));

@@ -6,8 +6,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * A set that remembers which keys it was asked for. It keeps 128 bits of each key's SHA-256, so ten
- * million keys take 512 MiB at most, whatever their length. Not thread-safe.
+ * A compact set of the keys that an import has seen. It keeps 128 bits of each key's SHA-256, so
+ * ten million keys take 512 MiB at most, whatever their length. Not thread-safe.
  */
 public final class SeenKeys {
   private static final int FIRST_SLOTS = 1 << 10;

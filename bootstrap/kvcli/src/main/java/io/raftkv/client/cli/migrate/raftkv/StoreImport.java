@@ -63,7 +63,6 @@ public final class StoreImport implements Mirror.Preparation {
     }
   }
 
-  /** Returns the number of checked keys. */
   public long keys() {
     return keys;
   }

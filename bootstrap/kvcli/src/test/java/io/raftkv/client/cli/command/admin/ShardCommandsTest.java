@@ -88,7 +88,7 @@ final class ShardCommandsTest {
   }
 
   @Test
-  void printsNodesAndKeptRanges() throws IOException {
+  void printsNodesAndNoSplitRanges() throws IOException {
     assertEquals(
         "NODE  ZONE  ANSWERS  REPLICAS  LEADS  SIZE\nn1    a     no       2         1      1 KiB\n",
         run(SHARDS, "shard", "list", "--nodes").out());

@@ -196,7 +196,7 @@ final class EtcdImportTest {
   }
 
   @Test
-  void aValueThatIsTooLargeIsRefusedBeforeRevisionsLeap() throws IOException {
+  void aValueThatIsTooLargeIsRefusedBeforeTheRevisionIsBumped() throws IOException {
     try (FakeEtcd etcd = new FakeEtcd().with("a", "1", 60).with("z", "x".repeat(101), 0);
         CannedServer server = CannedServer.http("127.0.0.1", "{\"max_request_size\":100}")) {
       Ended ended = cli(server, "import", "--from-etcd", etcd.url());
@@ -206,7 +206,7 @@ final class EtcdImportTest {
     }
   }
 
-  /** A follower between a fake etcd and a server with prepared answers. */
+  /** A {@link MirrorTail} between a fake etcd and a server with prepared responses. */
   private static MirrorTail follower(
       EtcdStore etcd, RaftKvStore server, StopSignals signals, CliContext cli) {
     StepProgress progress = new StepProgress(cli);
@@ -311,7 +311,7 @@ final class EtcdImportTest {
   }
 
   @Test
-  void saysThatEtcdIsAway() throws IOException {
+  void saysThatEtcdIsUnreachable() throws IOException {
     FakeEtcd stopped = new FakeEtcd();
     stopped.close();
     try (CannedServer server = CannedServer.http("127.0.0.1", "{}")) {

@@ -49,7 +49,7 @@ final class LockSessionTest {
             .formatted(lease, remaining, lease, lease, lease));
   }
 
-  /** Runs kvcli against a server that grants each request for which there is no other answer. */
+  /** Runs kvcli against a server that grants each request for which there is no other response. */
   private Ended run(Function<String, @Nullable Reply> answers, String... arguments)
       throws IOException {
     try (CannedServer server =
@@ -106,7 +106,7 @@ final class LockSessionTest {
 
   /** The first command ignores SIGTERM, and the default grace is longer than the lease. */
   @Test
-  void aLeaderWithoutServersEndsItsCommandBeforeItsLeaseAndStandsAgain() throws IOException {
+  void aLeaderWithoutServersEndsItsCommandBeforeItsLeaseAndCampaignsAgain() throws IOException {
     remaining = "3s";
     Path ticks = folder.resolve("ticks");
     String script =

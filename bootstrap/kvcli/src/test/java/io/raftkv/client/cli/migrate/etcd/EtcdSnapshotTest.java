@@ -141,7 +141,7 @@ final class EtcdSnapshotTest {
 
   /** A checksum does not prove that etcd has written the file. */
   @Test
-  void contradictionsInAFileAreFaultsOfTheFile() throws IOException {
+  void contradictionsInAFileAreReportedAsDamage() throws IOException {
     byte[] whole = saved("3.6");
     long seed = System.nanoTime();
     Random random = new Random(seed);

@@ -119,7 +119,7 @@ public final class FakeEtcd implements AutoCloseable {
     revision.set(current);
   }
 
-  /** Sets the answer to the next message of a watch. */
+  /** Sets the response to the next message of a watch. */
   public FakeEtcd answering(BiConsumer<WatchRequest, StreamObserver<WatchResponse>> answer) {
     answers.add(answer);
     return this;
