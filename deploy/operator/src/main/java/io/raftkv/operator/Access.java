@@ -10,7 +10,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's access to its resources at its start.
+ * The operator's rights to its custom resources, checked once at startup.
  *
  * @param refused the namespaces in which the operator has no rights. A deleted namespace takes the
  *     operator's role with it

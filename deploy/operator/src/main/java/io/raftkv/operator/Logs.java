@@ -4,7 +4,7 @@ import org.apache.logging.log4j.Level;
 import org.apache.logging.log4j.core.config.Configurator;
 import org.apache.logging.log4j.core.config.builder.api.ConfigurationBuilderFactory;
 
-/** The configuration of Log4j, with the same fields as the server's log. */
+/** The operator's Log4j configuration, with the same fields as the server's log. */
 final class Logs {
   private static final String TEXT = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %msg%n%xEx";
   private static final String JSON =
@@ -16,7 +16,6 @@ final class Logs {
       "exception":{"$resolver":"exception","field":"stackTrace","stackTrace":{"stringified":true}}}\
       """;
 
-  /** The formats of log lines. */
   enum Format {
     JSON,
     TEXT

@@ -36,7 +36,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The operator's program. */
+/** The entry point of {@code raftkv-operator}, the Kubernetes operator for RaftKV clusters. */
 @Command(
     name = "raftkv-operator",
     mixinStandardHelpOptions = true,
@@ -107,7 +107,6 @@ public final class OperatorMain implements Callable<Integer> {
 
   private volatile boolean stopping;
 
-  /** The version for {@code --version}. */
   static final class Version implements CommandLine.IVersionProvider {
     @Override
     public String[] getVersion() {

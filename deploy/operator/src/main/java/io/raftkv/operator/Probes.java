@@ -7,12 +7,12 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
 
-/** The operator's answers to the probes of Kubernetes. */
+/** The operator's own liveness and readiness endpoints, for Kubernetes probes. */
 final class Probes {
   private Probes() {}
 
   /**
-   * Serves {@code /health}, which answers while the process lives, and {@code /ready}.
+   * Serves {@code /health}, which responds while the process lives, and {@code /ready}.
    *
    * @param ready whether the operator watches its resources
    */

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class AccessTest {
-  /** Answers as an API server at which the operator has rights only in the namespace db. */
+  /** Responds as an API server at which the operator has rights only in the namespace db. */
   private static void answer(HttpExchange exchange) throws IOException {
     boolean allowed = exchange.getRequestURI().getPath().contains("/namespaces/db/");
     byte[] body =

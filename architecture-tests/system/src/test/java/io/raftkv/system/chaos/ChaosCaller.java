@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the requests of one client to random nodes, and counts their outcomes. Not thread-safe. */
+/**
+ * Sends the requests of one client of a chaos run to random nodes, and counts their outcomes. Not
+ * thread-safe.
+ */
 final class ChaosCaller {
   private static final Duration DEADLINE = Duration.ofSeconds(3);
 
@@ -28,14 +31,14 @@ final class ChaosCaller {
     this.random = random;
   }
 
-  /** An answer, with a time before the request was sent and a time after the answer arrived. */
+  /** A response, with a time before the request was sent and a time after the response arrived. */
   record Timed(long invokedNanos, long returnedNanos, NodeResponse answer) {
-    /** Returns whether the answer has this error code. */
+    /** Returns whether the response has this error code. */
     boolean is(String code) {
       return answer.code().equals(code);
     }
 
-    /** Returns the remaining time of a lease that the answer states. */
+    /** Returns the remaining time of a lease that the response states. */
     long remainingNanos() throws IOException {
       String remaining = answer.json().text("remaining");
       return GoDuration.parse(remaining)
@@ -50,8 +53,8 @@ final class ChaosCaller {
   }
 
   /**
-   * Sends a request, and returns the answer if it has one of the statuses that the client expects.
-   * Returns null if no answer came, or one that promises nothing.
+   * Sends a request, and returns the response if it has one of the statuses that the client
+   * expects. Returns null if no response came, or one that promises nothing.
    */
   @Nullable Timed call(String method, String target, String body, Integer... expected) {
     ClusterNode node = nodes.get(random.nextInt(nodes.size()));
@@ -75,7 +78,7 @@ final class ChaosCaller {
     return null;
   }
 
-  /** Records an answer that breaks the API's contract. */
+  /** Records a response that breaks the API's contract. */
   void breach(String what, Timed timed) {
     tally.breach(what + ": " + timed);
   }

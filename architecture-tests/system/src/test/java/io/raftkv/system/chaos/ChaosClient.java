@@ -22,9 +22,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that sends random requests to random nodes, one at a time, and records them. Half of its
- * writes have an Idempotency-Key, and are repeated at other nodes until their outcome is known. Not
- * thread-safe.
+ * A client of a chaos run that sends random requests to random nodes, one at a time, and records
+ * them. Half of its writes have an Idempotency-Key, and are repeated at other nodes until their
+ * outcome is known. Not thread-safe.
  */
 final class ChaosClient {
   private static final Duration DEADLINE_MAX = Duration.ofSeconds(5);
@@ -43,7 +43,7 @@ final class ChaosClient {
   private final Map<String, Seen> seen = new HashMap<>();
   private long writes;
 
-  /** The last known state of a key; {@link Reply#NOT_STATED} for what the answer did not say. */
+  /** The last known state of a key; {@link Reply#NOT_STATED} for what the response did not say. */
   private record Seen(long version, long revision) {}
 
   /**

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Causes random faults in a cluster while clients send requests to all nodes. The answers must be
+ * Causes random faults in a cluster while clients send requests to all nodes. The responses must be
  * linearizable, leases must end neither early nor late, and a lock's token must keep former holders
  * from writing. All nodes must agree in the end. Nodes are also cut off from each other if network
  * namespaces are available.

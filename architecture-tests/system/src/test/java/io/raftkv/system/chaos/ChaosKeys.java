@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 
 /**
- * The few keys that all clients use at the same time. New keys replace them after some hundred
- * picks, because checking a key's history takes longer the longer the history is. Thread-safe.
+ * The few keys that all clients of a chaos run use at the same time. New keys replace them after
+ * some hundred picks, because checking a key's history takes longer the longer the history is.
+ * Thread-safe.
  */
 final class ChaosKeys {
-  /** The prefix of all keys. */
   static final String PREFIX = "w";
 
   private static final int KEYS = 4;

@@ -13,9 +13,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that creates leases with keys, one after the other. It renews a lease for a random time,
- * some just before the end or too late, and then watches until the lease has ended. One thread at a
- * time may run it.
+ * A client of a chaos run that creates leases with keys, one after the other. It renews a lease for
+ * a random time, some just before the end or too late, and then watches until the lease has ended.
+ * One thread at a time may run it.
  */
 final class ChaosLeaseholder {
   private static final int TIME_TO_LIVE_MILLIS_MIN = 1_000;
@@ -28,8 +28,8 @@ final class ChaosLeaseholder {
   private static final int LATE_MILLIS = 300;
 
   /**
-   * The time after which a request without an answer can no longer renew a lease. The request may
-   * wait in a paused or isolated node, and the node then repeats its question to the leader.
+   * The time after which a request without a response can no longer renew a lease. The request may
+   * wait in a paused or isolated node, and the node then repeats its request to the leader.
    */
   private static final long STRAGGLING_NANOS = Duration.ofSeconds(15).toNanos();
 
@@ -143,7 +143,7 @@ final class ChaosLeaseholder {
     return true;
   }
 
-  /** Looks at the lease and its keys until all are gone. */
+  /** Polls the lease and its keys until all are gone. */
   private void awaitEnd(Held lease, BooleanSupplier watching) throws IOException {
     int left = lease.keys().size();
     while (left >= 0 && watching.getAsBoolean()) {
@@ -157,7 +157,7 @@ final class ChaosLeaseholder {
   }
 
   /**
-   * Looks at one key of the lease, or at the lease itself. Returns whether it is certainly gone.
+   * Reads one key of the lease, or the lease itself. Returns whether it is certainly gone.
    *
    * @param number the number of the key; the number of keys stands for the lease
    */

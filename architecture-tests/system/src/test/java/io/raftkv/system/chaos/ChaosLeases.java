@@ -24,7 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 
-/** The clients of a run that use leases and locks, with checks of what they learned. */
+/** The clients of a chaos run that use leases and locks, with checks of what they learned. */
 final class ChaosLeases {
   private static final int LEASEHOLDERS = 4;
   private static final int LOCKERS = 4;
@@ -106,7 +106,7 @@ final class ChaosLeases {
     return true;
   }
 
-  /** Returns the contradictions between the answers. All clients must have ended. */
+  /** Returns the contradictions between the responses. All clients must have ended. */
   List<String> faults(List<Operation<Call, Reply>> history, WatchedChanges watched) {
     NavigableMap<Long, List<Told>> changes = watched.copy();
     List<LeaderTenure> reigns = reigns(history, changes);
@@ -120,7 +120,7 @@ final class ChaosLeases {
               told.stream()
                   .filter(change -> change.key().equals(lock.resource()))
                   .map(change -> new Guarded(Long.parseLong(change.value()), revision))
-                  .forEach(lock.history()::add)); // also the writes whose answers were lost
+                  .forEach(lock.history()::add)); // also the writes whose responses were lost
       faults.addAll(lock.history().faults());
     }
     Duration overdue =
@@ -151,7 +151,7 @@ final class ChaosLeases {
     return LeaderTenure.of(served, SILENCE);
   }
 
-  /** Returns what the clients did, once they were judged. */
+  /** Returns what the clients did, once their histories were checked. */
   @Override
   public String toString() {
     return summary;

@@ -14,9 +14,9 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that competes for locks. Each write of a holder compares the token, which is the
- * creation revision of the holder's key. Some holders are silent for longer than their lease lives,
- * and write afterwards. One thread at a time may run it.
+ * A client of a chaos run that competes for locks. Each write of a holder compares the token, which
+ * is the creation revision of the holder's key. Some holders are silent for longer than their lease
+ * lives, and write afterwards. One thread at a time may run it.
  */
 final class ChaosLocker {
   private static final int TIME_TO_LIVE_MILLIS = 1_500;

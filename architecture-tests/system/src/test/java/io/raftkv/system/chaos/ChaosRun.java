@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A run of random faults while clients send requests. Afterwards all faults are undone, every key
- * is read once more, and all answers are checked. The seed repeats the faults and requests of an
+ * is read once more, and all responses are checked. The seed repeats the faults and requests of an
  * earlier run, but not their timing.
  */
 final class ChaosRun {
@@ -78,7 +78,7 @@ final class ChaosRun {
     this.leases = new ChaosLeases(cluster.nodes(), seed, recorder, tally, random.split());
   }
 
-  /** Causes faults for this time, and then checks the answers. */
+  /** Causes faults for this time, and then checks the responses. */
   void run(Duration time) throws IOException {
     run(time, ignored -> {});
   }
@@ -86,13 +86,12 @@ final class ChaosRun {
   /** Something to do to the cluster after the last fault, before the nodes are started again. */
   @FunctionalInterface
   interface Extra {
-    /** Does this to the cluster. */
     void harm(ClusterProcesses cluster) throws IOException;
   }
 
   /**
    * Causes faults for this time and then {@code extra}, all while clients send requests. Afterwards
-   * checks the answers.
+   * checks the responses.
    */
   void run(Duration time, Extra extra) throws IOException {
     ChaosBank bank = moving == null ? null : new ChaosBank(cluster.nodes(), tally);
@@ -167,7 +166,7 @@ final class ChaosRun {
     }
   }
 
-  /** Checks that each watcher reaches the last revision and was told the changes of the log. */
+  /** Checks that each watcher reaches the last revision and has received the changes of the log. */
   private void judgeWatches(List<Future<?>> watches) throws IOException {
     long last = cluster.awaitSameContent(cluster.nodes()).revision();
     WatchedChanges first = watchers.getFirst().changes();

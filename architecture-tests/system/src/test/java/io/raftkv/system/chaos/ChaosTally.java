@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Counts the answers that clients got. Thread-safe. */
+/** Counts the responses that the clients of a chaos run got. Thread-safe. */
 public final class ChaosTally {
   private static final int KEPT_MAX = 20;
   private static final String ANSWERED = "answered";
@@ -37,7 +37,7 @@ public final class ChaosTally {
     counts.computeIfAbsent(what, _ -> new AtomicLong()).incrementAndGet();
   }
 
-  /** Records an answer that breaks the API's contract. */
+  /** Records a response that breaks the API's contract. */
   void breach(String what) {
     add("against the contract");
     if (breaches.size() < KEPT_MAX) {
@@ -51,12 +51,12 @@ public final class ChaosTally {
     lastAnswer = now;
   }
 
-  /** Returns the first answers that broke the contract. */
+  /** Returns the first responses that broke the contract. */
   List<String> breaches() {
     return List.copyOf(breaches);
   }
 
-  /** Returns the number of requests that got their answer. */
+  /** Returns the number of requests that got their response. */
   long answers() {
     AtomicLong answers = counts.get(ANSWERED);
     return answers == null ? 0 : answers.get();

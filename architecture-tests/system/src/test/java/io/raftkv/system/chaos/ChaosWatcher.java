@@ -42,12 +42,10 @@ final class ChaosWatcher {
     this.random = random;
   }
 
-  /** Returns the received changes. */
   WatchedChanges changes() {
     return changes;
   }
 
-  /** Returns the number of opened watches. */
   long connections() {
     return connections.get();
   }

@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the calls of a history as HTTP requests, and translates the answers into replies. */
+/**
+ * Sends the calls of a linearizability history as HTTP requests, and translates the responses into
+ * replies.
+ */
 public final class KeyExchange {
   /** The codes with status 503 that promise that this request changed nothing, and never will. */
   private static final Set<String> REFUSALS =
@@ -36,7 +39,7 @@ public final class KeyExchange {
 
   private KeyExchange() {}
 
-  /** Returns whether an answer with this code promises that nothing was done. */
+  /** Returns whether a response with this code promises that nothing was done. */
   public static boolean isRefusal(String code) {
     return REFUSALS.contains(code);
   }
@@ -52,7 +55,7 @@ public final class KeyExchange {
     /** The call may have been done, or may still be done later. */
     record Unknown(String why) implements Ending {}
 
-    /** The contract does not allow the answer. It is unknown whether the call was done. */
+    /** The contract does not allow the response. It is unknown whether the call was done. */
     record Unexpected(NodeResponse answer) implements Ending {}
   }
 
@@ -69,14 +72,14 @@ public final class KeyExchange {
     }
   }
 
-  /** Returns the outcome of a request without an answer. */
+  /** Returns the outcome of a request without a response. */
   static Ending failed(IOException e) {
     return NodeClient.neverSent(e)
         ? new Ending.Refused("not_connected")
         : new Ending.Unknown(e.getClass().getSimpleName());
   }
 
-  /** Returns the outcome that an answer with status 503 states. */
+  /** Returns the outcome that a response with status 503 states. */
   static Ending unavailable(NodeResponse answer) {
     return answer.code().equals(UNKNOWN)
         ? new Ending.Unknown(UNKNOWN)
@@ -130,7 +133,7 @@ public final class KeyExchange {
     return headers.toArray(String[]::new);
   }
 
-  /** Returns the outcome that the answer states for the call. */
+  /** Returns the outcome that the response states for the call. */
   static Ending ending(Call call, NodeResponse answer) {
     if (answer.status() == 503) {
       return unavailable(answer);
@@ -191,7 +194,7 @@ public final class KeyExchange {
   }
 
   /**
-   * Returns the reply to a failed condition. An answer without a tag means that the key is absent.
+   * Returns the reply to a failed condition. A response without a tag means that the key is absent.
    */
   private static Reply failed(NodeResponse answer) {
     return answer.revision() == NodeResponse.NOT_STATED

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how answers become replies. A mistake here would blame a correct store. */
+/** Tests how responses become replies. A mistake here would blame a correct store. */
 final class KeyExchangeTest {
   private static final Call READ = new Call.Read();
   private static final Call PUT = new Call.Put("v", Precondition.NONE);

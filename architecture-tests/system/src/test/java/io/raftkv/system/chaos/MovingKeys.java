@@ -41,7 +41,7 @@ final class MovingKeys {
   private final List<ClusterNode> nodes;
   private final SplittableRandom random;
   private final Map<Change, Integer> begun = new EnumMap<>(Change.class);
-  private final Map<String, Integer> cancels = new TreeMap<>(); // by their answers
+  private final Map<String, Integer> cancels = new TreeMap<>(); // by their responses
 
   private enum Change {
     SPLIT,

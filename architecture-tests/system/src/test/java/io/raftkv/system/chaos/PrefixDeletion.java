@@ -13,21 +13,20 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to the deletion of all keys with a prefix, as replies for each key.
+ * The response to the deletion of all keys with a prefix, as replies for each key.
  *
  * @param deleted the replies to the deletion, in the order of the keys
  * @param previous the entries before the deletion as the replies to reads, in the order of the
- *     keys; empty if the answer does not have them
+ *     keys; empty if the response does not have them
  */
 record PrefixDeletion(List<Reply> deleted, List<Reply> previous) {
-  /** Copies the lists. */
   PrefixDeletion {
     deleted = List.copyOf(deleted);
     previous = List.copyOf(previous);
   }
 
   /**
-   * Returns the deletion of which the answer tells, or null if the answer contradicts itself.
+   * Returns the deletion that the response describes, or null if the response contradicts itself.
    *
    * @param keys all keys that may exist with the prefix
    */
@@ -59,7 +58,7 @@ record PrefixDeletion(List<Reply> deleted, List<Reply> previous) {
     }
   }
 
-  /** Returns the outcome that the answer states, if it tells of this deletion. */
+  /** Returns the outcome that the response states, if it describes this deletion. */
   static Ending ending(NodeResponse answer, @Nullable PrefixDeletion deletion) {
     return deletion != null
         ? new Ending.Answered(deletion.deleted().getFirst())

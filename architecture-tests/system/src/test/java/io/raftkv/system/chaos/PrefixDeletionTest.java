@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Tests how the answer to a deletion by prefix becomes replies for each key. */
+/** Tests how the response to a deletion by prefix becomes replies for each key. */
 final class PrefixDeletionTest {
   private static final List<String> KEYS = List.of("a-0", "a-1");
   private static final String ENTRY =

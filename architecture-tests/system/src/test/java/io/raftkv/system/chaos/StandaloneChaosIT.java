@@ -37,7 +37,7 @@ final class StandaloneChaosIT {
     ClusterProcesses server = clusters.open(new Loopback(), "--storage.snapshot-every=200");
     alone(server);
     ChaosRun run = new ChaosRun(server, Fault.ofOneNode(), SEED);
-    // A slow machine gets more time for its answers.
+    // A slow machine gets more time for its responses.
     run.run(Duration.ofSeconds(10), _ -> awaitAnswers(run, 500));
   }
 

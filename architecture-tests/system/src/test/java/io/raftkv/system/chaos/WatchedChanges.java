@@ -71,7 +71,7 @@ final class WatchedChanges {
     return gaps;
   }
 
-  /** Records an answer that breaks the API's contract. */
+  /** Records a response that breaks the API's contract. */
   synchronized void breach(String what) {
     if (breaches.size() < KEPT_MAX) {
       breaches.add(what);

@@ -164,7 +164,7 @@ final class FailoverIT {
     cluster.awaitSameContent(cluster.nodes());
   }
 
-  /** Throws an exception with the answer if it is another one, so that a failure shows it. */
+  /** Throws an exception with the response if it is another one, so that a failure shows it. */
   private static boolean checkNamesOnly(ClusterNode left, NodeResponse ready) throws IOException {
     String others = cluster.without(left).getFirst() + " and " + cluster.without(left).getLast();
     if (ready.code().equals("no_leader")

@@ -100,7 +100,7 @@ final class Browser implements AutoCloseable {
       return document.documentElement.scrollWidth > width ? ['the page', ...found] : found;
       """;
 
-  /** The script that answers some of the page's requests in the server's place. */
+  /** The script that responds to some of the page's requests in the server's place. */
   private static final String ANSWER =
       """
       const [answers] = arguments;
@@ -313,7 +313,7 @@ final class Browser implements AutoCloseable {
         List.of(), driver.executeScript(FIND_MISFITS), String.valueOf(driver.getCurrentUrl()));
   }
 
-  /** Gives the page these answers, by path, instead of the server's, until it is loaded again. */
+  /** Gives the page these responses, by path, instead of the server's, until it is loaded again. */
   void answer(Map<String, String> answers) {
     driver.executeScript(ANSWER, answers);
   }

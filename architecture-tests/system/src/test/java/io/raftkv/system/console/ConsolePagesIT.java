@@ -278,7 +278,7 @@ final class ConsolePagesIT {
     return withApostrophes.replace('\'', '"');
   }
 
-  /** Sends an admin's request that must succeed, and returns the answer. */
+  /** Sends an admin's request that must succeed, and returns the response. */
   private static String call(String method, String target, String body) throws IOException {
     ServerClient.Reply reply = user.call(method, target, json(body));
     assertEquals(2, reply.status() / 100, reply.text());

@@ -3,13 +3,13 @@ package io.raftkv.system.console;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/** Answers about members that do not exist, for {@link Browser#answer}. */
+/** Fake HTTP responses about cluster members that do not exist, for {@link Browser#answer}. */
 final class FakeClusterResponses {
   private FakeClusterResponses() {}
 
   /**
-   * Returns the answers for a cluster with these states of its members, which are named m1, m2 and
-   * so on. The server is m1.
+   * Returns the responses for a cluster with these states of its members, which are named m1, m2
+   * and so on. The server is m1.
    *
    * @param domain what follows in each member's name
    * @param more further fields of the members that answer, with a comma before each
@@ -38,7 +38,7 @@ final class FakeClusterResponses {
             .formatted("m1" + domain, leader));
   }
 
-  /** Returns the answers for a shard whose only member is silent. */
+  /** Returns the responses for a shard whose only member is silent. */
   static Map<String, String> withStoppedShard() {
     String shards =
         """

@@ -58,7 +58,7 @@ final class OperatorChartTest {
     assertEquals(List.of("leases"), lease.getResources());
   }
 
-  /** The admission plugin OwnerReferencesPermissionEnforcement demands this right. */
+  /** The admission plugin OwnerReferencesPermissionEnforcement requires this right. */
   @Test
   void theOperatorMayDeleteTheObjectsWhoseOwnersItChanges() throws IOException {
     for (var rule : Chart.only(render(false, ""), ClusterRole.class, NAME + "-raftkv").getRules()) {

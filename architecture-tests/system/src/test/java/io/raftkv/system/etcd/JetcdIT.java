@@ -156,7 +156,7 @@ final class JetcdIT {
                 }));
   }
 
-  /** Notes the events that no other watch has told before. */
+  /** Records the events that no other watch has delivered before. */
   private synchronized void told(WatchResponse response) {
     for (WatchEvent event : response.getEvents()) {
       long revision = event.getKeyValue().getModRevision();

@@ -95,7 +95,7 @@ public final class ClusterProcesses implements AutoCloseable {
     awaitReady(nodes);
   }
 
-  /** Starts a node of a new cluster with these first members, of which it is one. */
+  /** Starts a node of a new cluster with these initial members, of which it is one. */
   public void startAmong(ClusterNode node, List<ClusterNode> initial) throws IOException {
     start(node, "--raft.initial-cluster=" + initialCluster(initial));
   }
@@ -220,7 +220,7 @@ public final class ClusterProcesses implements AutoCloseable {
           leader = node;
         }
       } catch (IOException silent) {
-        // a node that does not answer does not lead
+        // a node that does not respond does not lead
       }
     }
     return leader;

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 
 /**
- * The certificates of a cluster's nodes and clients. There are two authorities: the nodes begin
- * with the first one, and clients trust both, so that a test can replace the first by the second.
+ * The certificates of a cluster's nodes and clients. There are two CAs: the nodes begin with the
+ * first one, and clients trust both, so that a test can replace the first by the second.
  */
 public final class ClusterTls {
   public final TestCa first = TestCa.named("first");
@@ -23,7 +23,7 @@ public final class ClusterTls {
   private final Path folder;
   private TestCa present = first; // signs the certificates of new nodes
 
-  /** Returns the authority that signed the latest certificate. */
+  /** Returns the CA that signed the latest certificate. */
   public TestCa present() {
     return present;
   }
@@ -50,7 +50,7 @@ public final class ClusterTls {
     return file("user-key.pem");
   }
 
-  /** Returns the file with the authorities that nodes trust. */
+  /** Returns the file with the CAs that nodes trust. */
   public Path authorities() {
     return file("ca.pem");
   }
@@ -78,7 +78,7 @@ public final class ClusterTls {
     identity.write(file(node + "-cert.pem"), file(node + "-key.pem"));
   }
 
-  /** Makes the nodes trust only these authorities. */
+  /** Makes the nodes trust only these CAs. */
   public void trust(TestCa... authorities) throws IOException {
     Path aside = file("ca.pem.new");
     Files.writeString(

@@ -52,7 +52,7 @@ public final class EventLines implements Flow.Subscriber<String>, AutoCloseable 
       name = "";
       id = "";
       data = "";
-    } else if (line.startsWith("{")) { // a JSON answer instead of a stream
+    } else if (line.startsWith("{")) { // a JSON response instead of a stream
       events.add(new Event("answer", "", line));
     } else if (line.startsWith("event: ")) {
       name = line.substring(7);

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The fields of a JSON object from a server's answer. Immutable. */
+/** The fields of a JSON object from a server's response. Immutable. */
 public final class Fields {
   private static final JsonFactory JSON = new JsonFactory();
 

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 
 /**
- * An HTTP client of one node. Each request has a deadline, which includes the whole answer.
+ * An HTTP client of one node. Each request has a deadline, which includes the whole response.
  * Thread-safe.
  */
 public final class NodeClient {
@@ -77,7 +77,7 @@ public final class NodeClient {
   /**
    * Sends a request with these headers, names and values in turn.
    *
-   * @throws IOException if no answer came; {@link #neverSent} says whether the request was sent
+   * @throws IOException if no response came; {@link #neverSent} says whether the request was sent
    */
   public NodeResponse call(String method, String target, String body, String... headers)
       throws IOException {

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A server's answer to one request.
+ * A server's response to one request.
  *
  * @param headers the first value of each header; the case of the names does not matter
  */
@@ -19,14 +19,13 @@ public record NodeResponse(int status, String body, Map<String, String> headers)
   private static final Pattern CODE = Pattern.compile("\"code\":\"([a-z_]+)\"");
   private static final Pattern TAG = Pattern.compile("\"(\\d+)\"");
 
-  /** Copies the headers. */
   public NodeResponse {
     Map<String, String> copy = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     copy.putAll(headers);
     headers = Collections.unmodifiableMap(copy);
   }
 
-  /** Returns the error's stable code, or an empty text if the answer has none. */
+  /** Returns the error's stable code, or an empty text if the response has none. */
   public String code() {
     Matcher matcher = CODE.matcher(body);
     return matcher.find() ? matcher.group(1) : "";

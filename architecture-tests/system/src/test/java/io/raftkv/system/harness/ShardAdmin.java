@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** An operator who changes the shards through one node, and waits for each change. */
+/** A test's admin client that changes the shards through one node, and waits for each change. */
 public record ShardAdmin(ClusterNode node) {
   /** The longest time of a change on a busy machine. */
   public static final Duration CHANGE = Duration.ofSeconds(90);
@@ -81,7 +81,9 @@ public record ShardAdmin(ClusterNode node) {
         CHANGE, "shard " + id + " is " + stage, () -> shard(id).text("stage").equals(stage));
   }
 
-  /** Waits until the nodes that the table names have files of the shard, and no others of these. */
+  /**
+   * Waits until the nodes that the shard map names have files of the shard, and no others of these.
+   */
   public void awaitFiles(long id, List<ClusterNode> among) {
     for (ClusterNode other : among) {
       Await.until(

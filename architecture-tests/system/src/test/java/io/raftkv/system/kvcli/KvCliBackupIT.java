@@ -126,9 +126,9 @@ final class KvCliBackupIT {
   }
 
   /**
-   * Runs a backup against a fake server that sends this answer and nothing else.
+   * Runs a backup against a fake server that sends this response and nothing else.
    *
-   * @param closes whether the server closes the connection after the answer
+   * @param closes whether the server closes the connection after the response
    */
   private Ended backUpFrom(String answer, boolean closes, String timeout) throws Exception {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

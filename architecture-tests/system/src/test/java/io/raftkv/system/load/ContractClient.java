@@ -4,7 +4,7 @@ import java.io.IOException;
 
 /**
  * A client that follows the API's contract. It repeats a request at another node only if the
- * request was never sent, or if the answer says that nothing was done. Not thread-safe.
+ * request was never sent, or if the response says that nothing was done. Not thread-safe.
  */
 public interface ContractClient extends AutoCloseable {
   /**
@@ -21,7 +21,6 @@ public interface ContractClient extends AutoCloseable {
    */
   String get(String key) throws IOException;
 
-  /** Closes the client's connections. */
   @Override
   void close();
 }

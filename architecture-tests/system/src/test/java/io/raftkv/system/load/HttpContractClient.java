@@ -22,7 +22,7 @@ public final class HttpContractClient implements ContractClient {
   private static final Duration PATIENCE = Duration.ofSeconds(15);
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  /** The statuses with which a proxy reports that a node did not answer. */
+  /** The statuses with which a proxy reports that a node did not respond. */
   private static final Set<Integer> LOST = Set.of(502, 504);
 
   private final HttpClient connections;

@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Clients that keep writing new keys and reading them back, until the load is closed. It records
- * what each client was told, and reads that return another value than the written one.
+ * what each client received, and reads that return another value than the written one.
  */
 public final class SteadyLoad implements AutoCloseable {
   private static final Duration THINKING = Duration.ofMillis(10);

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that keep writing new keys until the writer is closed, and a record of their answers.
+ * Clients that keep writing new keys until the writer is closed, and a record of their responses.
  * Each client writes through one node.
  */
 public final class SteadyWriter implements AutoCloseable {
@@ -115,7 +115,7 @@ public final class SteadyWriter implements AutoCloseable {
         .orElse(null);
   }
 
-  /** Stops writing after each client has got its answer. */
+  /** Stops writing after each client has got its response. */
   @Override
   public void close() {
     goOn.set(false);

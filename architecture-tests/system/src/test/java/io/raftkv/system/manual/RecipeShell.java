@@ -26,7 +26,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A shell that runs the recipes of one page in their order. Closing it fails if one is left. */
+/**
+ * A shell that runs the recipes of one page of the manual in their order. Closing it fails if one
+ * is left.
+ */
 final class RecipeShell implements AutoCloseable {
   static final Duration PATIENCE = Duration.ofSeconds(60);
 

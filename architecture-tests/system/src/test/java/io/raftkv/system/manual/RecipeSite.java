@@ -20,8 +20,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
 /**
- * A folder and the nodes n1 to n4, for recipes that start and stop servers. Tests write addresses
- * as the manual does, and each stands for a free port. Servers run in the JVM of the tests.
+ * A folder and the nodes n1 to n4, for the manual's recipes that start and stop servers. Tests
+ * write addresses as the manual does, and each stands for a free port. Servers run in the JVM of
+ * the tests.
  */
 final class RecipeSite implements AutoCloseable {
   /** The pages that run on a site. */

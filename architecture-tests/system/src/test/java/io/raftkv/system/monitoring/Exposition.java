@@ -20,7 +20,6 @@ public record Exposition(Map<String, String> types, List<Sample> samples) {
   private static final Pattern SAMPLE = Pattern.compile("([^{ ]+)(?:\\{(.*)})? (\\S+)");
   private static final Pattern LABEL = Pattern.compile("(\\w+)=\"((?:[^\"\\\\]|\\\\.)*)\",?");
 
-  /** Copies the collections. */
   public Exposition {
     types = Collections.unmodifiableMap(new TreeMap<>(types));
     samples = List.copyOf(samples);

@@ -16,7 +16,6 @@ public final class MonitoringFiles {
   /** The project's folder. */
   static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
-  /** The folder with the files. */
   public static final Path FOLDER = ROOT.resolve("deploy/monitoring");
 
   /**
@@ -46,7 +45,6 @@ public final class MonitoringFiles {
     }
   }
 
-  /** Returns the files with rules. */
   public static List<Path> ruleFiles() throws IOException {
     return files("rules", ".yml");
   }
@@ -59,7 +57,6 @@ public final class MonitoringFiles {
     return files("grafana/dashboards", ".json");
   }
 
-  /** Returns all rules. */
   public static List<Rule> rules() throws IOException {
     List<Rule> rules = new ArrayList<>();
     for (Path file : ruleFiles()) {

@@ -41,7 +41,7 @@ public final class PrometheusServer implements AutoCloseable {
    * Returns a configuration for a cluster with TLS and a standalone server with access control.
    *
    * @param folder an empty folder for the files that the configuration needs
-   * @param authorities the file with the authorities that signed the cluster's certificates
+   * @param authorities the file with the CAs that signed the cluster's certificates
    * @param apiKey an API key of the standalone server
    */
   public static String configuration(

@@ -12,12 +12,10 @@ import org.yaml.snakeyaml.Yaml;
 
 /** A part of a YAML or JSON document. */
 public record Tree(@Nullable Object value) {
-  /** Parses a text. */
   public static Tree of(String text) {
     return new Tree(new Yaml().load(text));
   }
 
-  /** Parses a file. */
   public static Tree read(Path file) throws IOException {
     return of(Files.readString(file));
   }

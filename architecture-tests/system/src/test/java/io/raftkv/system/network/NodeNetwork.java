@@ -3,7 +3,7 @@ package io.raftkv.system.network;
 import java.io.IOException;
 import java.util.List;
 
-/** The network of a cluster's nodes. A node keeps its place while it is down. */
+/** The network of a cluster's nodes. A node keeps its addresses while it is down. */
 public interface NodeNetwork extends AutoCloseable {
   /**
    * The addresses of a node.
@@ -11,7 +11,6 @@ public interface NodeNetwork extends AutoCloseable {
    * @param prefix the words to put before a command so that it runs in the node's network
    */
   record Place(String host, int httpPort, int grpcPort, int raftPort, List<String> prefix) {
-    /** Copies the list. */
     public Place {
       prefix = List.copyOf(prefix);
     }
@@ -29,7 +28,7 @@ public interface NodeNetwork extends AutoCloseable {
     }
   }
 
-  /** Returns a new place, which no other node uses. */
+  /** Returns new addresses, which no other node uses. */
   Place place() throws IOException;
 
   @Override

@@ -37,7 +37,7 @@ final class StandaloneClusterIT {
                     + http
                     + "\",\"match_index\":1,\"lag\":0,\"applied_index\":1,\"version\":\""
                     + NodeVersion.current()
-                    + '"'), // the node's condition follows once it has looked at itself
+                    + '"'), // the node's condition follows once it has evaluated its health
             nodes);
         assertEquals(
             "{\"leader\":\""
@@ -58,7 +58,7 @@ final class StandaloneClusterIT {
     }
   }
 
-  /** Waits until the node has looked at its condition, and returns all that stands before it. */
+  /** Waits until the node has evaluated its condition, and returns all that stands before it. */
   private static String leadershipUpToCondition(ServerProcess server, ServerClient client)
       throws Exception {
     long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();

@@ -92,7 +92,7 @@ final class StoreFullIT {
     assertEquals(507, put().status());
   }
 
-  /** Checks that the server reports the full store. It judges itself twice a second. */
+  /** Checks that the server reports the full store. It evaluates its health twice a second. */
   private void assertAlarm() throws IOException {
     long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
     while (!client.get("/health").text().contains("\"store_full\"")) {

@@ -18,12 +18,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A fault during a write must neither leave the caller waiting nor hold up later writes. */
+/** An error during a write must neither leave the caller waiting nor hold up later writes. */
 @RunsConcurrently
 final class ForwardErrorTest {
   @TempDir private Path folder;
 
-  /** Returns a codec that fails on each answer of the leader. */
+  /** Returns a codec that fails on each response of the leader. */
   private static BatchCodec broken() {
     BatchCodec known = new StorageBatchCodec();
     return (BatchCodec)

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The behaviour of leases, whichever log the store has and whichever node is asked. */
+/** The behaviour of leases, whichever log the store has and whichever node gets the request. */
 abstract class LeasesContract {
   static final Duration SHORT = Leases.TIME_TO_LIVE_MIN;
   static final Duration LONG = Duration.ofMinutes(5);

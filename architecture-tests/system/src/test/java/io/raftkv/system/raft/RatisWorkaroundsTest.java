@@ -36,7 +36,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the faults of Ratis's defaults, each with the cure that docs/adr/0001-ratis.md names. */
+/**
+ * Tests the problems of Ratis's defaults, each with the workaround that docs/adr/0001-ratis.md
+ * names.
+ */
 @RunsConcurrently
 final class RatisWorkaroundsTest {
   @TempDir private Path folder;

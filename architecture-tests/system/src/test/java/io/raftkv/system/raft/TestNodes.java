@@ -31,7 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
-/** Nodes by name, each with its own folders, port and state. */
+/** The Raft nodes of an in-process test by name, each with its own folders, port and state. */
 final class TestNodes implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(8);
   private static final long PAUSE_NANOS = Duration.ofMillis(2).toNanos();
@@ -107,7 +107,7 @@ final class TestNodes implements AutoCloseable {
     return folder.resolve(name);
   }
 
-  /** Returns a node's way to the others. The caller closes it. */
+  /** Returns a node's network to its peers. The caller closes it. */
   PeerNetwork network(String name) {
     String address = address(name);
     return new PeerNetwork(

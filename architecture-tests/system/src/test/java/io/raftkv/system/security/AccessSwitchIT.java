@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * Switches the demand for credentials on and off at a cluster whose configuration demands none,
- * while clients without credentials use all nodes.
+ * Switches authentication on and off at a cluster whose configuration does not enable it, while
+ * clients without credentials use all nodes.
  */
 final class AccessSwitchIT {
   private static final int ROUNDS = 3;
@@ -59,7 +59,9 @@ final class AccessSwitchIT {
     return "\"" + Base64.getEncoder().encodeToString(plain.getBytes(UTF_8)) + "\"";
   }
 
-  /** Returns the answer of etcd's API with the status that our own API has for the same denial. */
+  /**
+   * Returns the response of etcd's API with the status that our own API has for the same denial.
+   */
   private static NodeResponse translated(NodeResponse answer) {
     return answer.body().contains("etcdserver: user name is empty")
         ? new NodeResponse(401, answer.body(), answer.headers())
@@ -115,7 +117,7 @@ final class AccessSwitchIT {
     }
   }
 
-  /** Waits for the end of a watch that was opened before credentials were demanded. */
+  /** Waits for the end of a watch that was opened before authentication was enabled. */
   private static void awaitEnd(EventLines events) {
     EventLines.Event last = events.next(NodeClient.PATIENCE);
     while (last != null && !last.equals(EventLines.Event.END)) {

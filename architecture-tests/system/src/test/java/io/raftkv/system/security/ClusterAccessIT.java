@@ -239,7 +239,7 @@ final class ClusterAccessIT {
     expect(403, carl.post("/admin/snapshot", ""));
     for (int round = 0; round < 20; round++) {
       expect(200, role(leader, id, "read"));
-      // The follower may decide by an old state, but the entry is judged by the current one.
+      // The follower may decide by an old state, but the entry is authorized by the current one.
       expect(403, carl.put("k%2Fcarl", "y"));
       expect(200, carl.read("k%2Fcarl"));
       expect(200, role(leader, id, "write"));

@@ -179,7 +179,7 @@ final class TlsClusterIT {
     assertTrue(node.log().contains("refused a caller at the peers' port"), node.logTail());
   }
 
-  /** Returns the authority of the certificate that clients see on a new connection. */
+  /** Returns the CA of the certificate that clients see on a new connection. */
   private static String issuer(ClusterNode node) throws IOException {
     try (SSLSocket socket =
         (SSLSocket)
@@ -194,7 +194,7 @@ final class TlsClusterIT {
     }
   }
 
-  /** Connects to the port for peers, and returns the authority of the node's certificate. */
+  /** Connects to the port for peers, and returns the CA of the node's certificate. */
   private static Principal peer(ClusterNode node, @Nullable TestIdentity as) throws IOException {
     SSLContext context = TestCa.contextTrusting(as, tls.first, tls.second);
     try (SSLSocket socket =
@@ -212,7 +212,7 @@ final class TlsClusterIT {
     }
   }
 
-  /** Adds the new authority, then replaces the certificates, and then removes the old authority. */
+  /** Adds the new CA, then replaces the certificates, and then removes the old CA. */
   @Test
   void replacesTheAuthorityUnderLoad() throws IOException {
     List<ClusterNode> nodes = cluster.nodes();

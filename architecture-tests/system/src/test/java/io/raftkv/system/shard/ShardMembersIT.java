@@ -105,9 +105,9 @@ final class ShardMembersIT {
     }
   }
 
-  /** The last quorum is the two replicas that came for a dead and a wiped founder. */
+  /** The last quorum is the two replicas that replaced a dead and a wiped initial member. */
   @Test
-  void aShardOutlivesItsFounders() throws IOException {
+  void aShardOutlivesItsInitialMembers() throws IOException {
     assertEquals(201, admin.node().client().put("kept-1", "before").status());
     long id = admin.beginSplit("kept-");
     List<ClusterNode> founders = holders(id);

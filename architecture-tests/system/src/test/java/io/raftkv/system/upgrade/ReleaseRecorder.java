@@ -144,7 +144,7 @@ final class ReleaseRecorder {
     expected.setProperty(ReleasedData.SHARDED, "kept/2/");
   }
 
-  /** Keeps a prefix together, and writes to two groups in one transaction. */
+  /** Makes a prefix a no-split range, and writes to two groups in one transaction. */
   private static void writeOverShards(ServerClient client, String prefix)
       throws IOException, InterruptedException {
     assertEquals(
@@ -274,7 +274,7 @@ final class ReleaseRecorder {
     return key;
   }
 
-  /** Grants a lease that belongs to a root, which needs batches of format 5. */
+  /** Grants a lease that belongs to a namespace, which needs batches of format 5. */
   private static void grantAsTenant(ServerClient client) throws IOException {
     String token = postForField(client, 200, "/auth/login", login("bob", PASSWORD), "token");
     String lease = "{\"ttl\":\"8760h\",\"id\":\"b1\"}";

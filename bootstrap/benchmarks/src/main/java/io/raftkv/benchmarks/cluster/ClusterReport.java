@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Collects the measurements and formats them as Markdown. Not safe for use by several threads. */
+/** Collects the measurements and formats them as Markdown. Not thread-safe. */
 final class ClusterReport {
   private static final double MILLIS = 1e3;
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An etcd cluster with default settings. Its JSON gateway tells which node leads. */
+/** An etcd cluster with default settings. Its JSON gateway reports which node leads. */
 final class EtcdServers extends Servers {
   private static final String HANDLED = "grpc_server_handled_total";
   private static final Pattern MEMBER = Pattern.compile("\"member_id\":\"(\\d+)\"");

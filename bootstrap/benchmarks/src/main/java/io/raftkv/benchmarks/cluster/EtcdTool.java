@@ -42,7 +42,7 @@ final class EtcdTool {
   }
 
   /**
-   * Reads a report. A load with several parts has a summary for each: the longest part tells the
+   * Reads a report. A load with several parts has a summary for each: the longest part gives the
    * time, and the last one the latencies.
    */
   private static Generated read(String printed, ToolLoad load, int requests, int clients) {

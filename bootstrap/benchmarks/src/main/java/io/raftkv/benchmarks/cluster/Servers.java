@@ -100,7 +100,6 @@ abstract class Servers implements AutoCloseable {
     return grpc.run(grpcUri(node), call(kind), connections, streams, seconds);
   }
 
-  /** Returns the number of nodes. */
   final int count() {
     return clientPorts.length;
   }
@@ -242,7 +241,6 @@ abstract class Servers implements AutoCloseable {
     return answer.body();
   }
 
-  /** Returns the metrics of a node. */
   Metrics metrics(int node) throws IOException, InterruptedException {
     return new Metrics(send(HttpRequest.newBuilder(clientUri(node).resolve("/metrics")).build()));
   }

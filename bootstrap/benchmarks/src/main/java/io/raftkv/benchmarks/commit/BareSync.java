@@ -12,7 +12,7 @@ import org.HdrHistogram.Histogram;
 /**
  * Measures the speed of the disk itself: one thread writes 512 bytes into a preallocated file and
  * syncs the file, over and over. No log can acknowledge consecutive writes faster than this. Not
- * safe for use by several threads.
+ * thread-safe.
  */
 final class BareSync implements AutoCloseable {
   private static final int WRITE_BYTES = 512;

@@ -3,7 +3,7 @@ package io.raftkv.benchmarks.commit;
 import io.raftkv.adapters.storage.wal.WalObserver;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts the log's syncs and adds up their durations. Safe for use by several threads. */
+/** Counts the log's syncs and adds up their durations. Thread-safe. */
 final class SyncCount implements WalObserver {
   private final LongAdder syncs = new LongAdder();
   private final LongAdder nanos = new LongAdder();

@@ -133,7 +133,6 @@ public class AccessBenchmark {
     next = 0;
   }
 
-  /** Closes the store and deletes its folder. */
   @TearDown(Level.Trial)
   public void close() throws IOException {
     opened.close();

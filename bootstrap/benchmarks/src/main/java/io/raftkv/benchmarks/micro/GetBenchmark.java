@@ -65,7 +65,6 @@ public class GetBenchmark {
     all = random.ints(keys, 0, keys).mapToObj(Dataset::key).toArray(Key[]::new);
   }
 
-  /** Closes the store and deletes its folder. */
   @TearDown(Level.Trial)
   public void close() throws IOException {
     opened.close();

@@ -57,7 +57,6 @@ public class MetersBenchmark {
     key = Dataset.key(0);
   }
 
-  /** Closes the store and deletes its folder. */
   @TearDown(Level.Trial)
   public void close() throws IOException {
     opened.close();

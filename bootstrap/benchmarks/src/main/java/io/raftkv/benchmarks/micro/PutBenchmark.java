@@ -64,7 +64,6 @@ public class PutBenchmark {
       store.load(existing);
     }
 
-    /** Closes the store and deletes its folder. */
     @TearDown(Level.Trial)
     public void close() throws IOException {
       store.close();

@@ -55,7 +55,6 @@ public class ScanBenchmark {
     opened.load(keys);
   }
 
-  /** Closes the store and deletes its folder. */
   @TearDown(Level.Trial)
   public void close() throws IOException {
     opened.close();

@@ -52,7 +52,6 @@ public class SnapshotBenchmark {
     stored = write().stored();
   }
 
-  /** Closes the store and deletes the folder. */
   @TearDown(Level.Trial)
   public void close() throws IOException {
     opened.close();

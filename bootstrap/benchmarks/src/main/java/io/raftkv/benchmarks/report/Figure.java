@@ -20,7 +20,6 @@ public final class Figure {
     return String.format(Locale.ROOT, "%,." + decimals + "f", number);
   }
 
-  /** Formats a whole number. */
   public static String of(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
@@ -46,7 +45,7 @@ public final class Figure {
     return Double.isNaN(times) || Double.isInfinite(times) ? NONE : of(times) + "×";
   }
 
-  /** Returns the table cell that tells whether an aim is met. */
+  /** Returns the table cell that shows whether an aim is met. */
   public static String met(boolean met) {
     return met ? "yes" : "**no**";
   }

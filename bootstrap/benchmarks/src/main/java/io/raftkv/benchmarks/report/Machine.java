@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 public final class Machine {
   private Machine() {}
 
-  /** Returns the section of the report. */
   public static String section() throws IOException {
     Files.createDirectories(WorkFolder.root());
     FileStore store = Files.getFileStore(WorkFolder.root());

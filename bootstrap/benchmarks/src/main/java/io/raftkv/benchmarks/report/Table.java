@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** A table of the report. Not safe for use by several threads. */
+/** A table of the report. Not thread-safe. */
 public final class Table {
   private final List<String> columns;
   private final List<List<String>> rows = new ArrayList<>();

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A server in a process of its own. Not safe for use by several threads. */
+/** A server in a process of its own. Not thread-safe. */
 final class RunningServer implements AutoCloseable {
   /** The number of keys in one write request: the largest batch that RaftKV accepts. */
   static final int KEYS_PER_WRITE = 1_000;
@@ -30,7 +30,7 @@ final class RunningServer implements AutoCloseable {
   /**
    * The cost of a start.
    *
-   * @param nanos the time from the start of the process to the first answer to a read
+   * @param nanos the time from the start of the process to the first response to a read
    * @param cpuNanos the processor time of all threads, which depends less on how busy the machine
    *     is
    */

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes at a fixed rate, whether or not the store keeps up, like many independent clients. Each
  * latency counts from the time at which the put was due, so a pause of the store delays every put
- * that was due during the pause. Not safe for use by several threads.
+ * that was due during the pause. Not thread-safe.
  */
 final class SteadyWrites {
   private static final int IN_FLIGHT_MAX = 10_000;

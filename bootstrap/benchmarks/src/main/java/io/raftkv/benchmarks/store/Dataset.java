@@ -28,7 +28,6 @@ public final class Dataset {
 
   private Dataset() {}
 
-  /** Returns the n-th key. */
   public static Key key(long n) {
     return Key.wrap(keyBytes(n));
   }
@@ -52,7 +51,6 @@ public final class Dataset {
     return bytes;
   }
 
-  /** Returns the n-th value. */
   public static Value value(long n) {
     return Value.wrap(valueBytes(n));
   }

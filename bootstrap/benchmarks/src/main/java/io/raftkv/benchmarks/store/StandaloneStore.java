@@ -28,7 +28,7 @@ import java.time.InstantSource;
 
 /**
  * The store of a standalone server, with its log in a real folder. All settings are the server's
- * defaults, except that no snapshots are taken automatically. Safe for use by several threads.
+ * defaults, except that no snapshots are taken automatically. Thread-safe.
  */
 public final class StandaloneStore implements AutoCloseable {
   private static final int LOADED_PER_BATCH = 1_000;
@@ -73,7 +73,7 @@ public final class StandaloneStore implements AutoCloseable {
   /**
    * Opens the store in the folder and recovers its data.
    *
-   * @throws IllegalStateException if the log refuses to start; the message tells why
+   * @throws IllegalStateException if the log refuses to start; the message says why
    */
   public static StandaloneStore open(Path folder, Options options, WalObserver observer)
       throws IOException {
@@ -117,7 +117,6 @@ public final class StandaloneStore implements AutoCloseable {
     return new StandaloneStore(log, stateMachine, groupCommit, store);
   }
 
-  /** Returns the store's use cases. */
   public ReplicatedStore store() {
     return store;
   }

@@ -22,7 +22,6 @@ public final class WorkFolder implements AutoCloseable {
     this.path = path;
   }
 
-  /** Creates a new work folder. */
   public static WorkFolder create(String name) throws IOException {
     Path parent = Files.createDirectories(root());
     return new WorkFolder(Files.createTempDirectory(parent, name + "-"));
@@ -33,7 +32,6 @@ public final class WorkFolder implements AutoCloseable {
     return Path.of(System.getProperty(PROPERTY, "target/bench"));
   }
 
-  /** Returns the path of this folder. */
   public Path path() {
     return path;
   }

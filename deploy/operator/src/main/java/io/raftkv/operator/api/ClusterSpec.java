@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster as it should be. The file {@code raftkvclusters.yaml} describes each field. */
+/**
+ * The spec of a {@link RaftKVCluster}: the cluster's desired state. The file {@code
+ * raftkvclusters.yaml} describes each field.
+ */
 public record ClusterSpec(
     String version,
     Image image,
@@ -41,7 +44,10 @@ public record ClusterSpec(
   /** The folder at which the pods mount the claim for backups. */
   public static final String BACKUP_FOLDER = "/backups";
 
-  /** The default of an earlier release, which the API server has stored in its resources. */
+  /**
+   * The default of {@code replaceAfter} in an earlier release, which the API server has stored in
+   * its resources.
+   */
   private static final String STORED_DEFAULT = "10m";
 
   /** Returns whether {@code replaceAfter} has a value that nobody may have chosen. */
@@ -49,12 +55,14 @@ public record ClusterSpec(
     return STORED_DEFAULT.equals(replaceAfter);
   }
 
-  /** Returns the time after which the user gives up the volume on a silent machine; 0 if never. */
+  /**
+   * Returns the time after which the user gives up the volume on an unresponsive machine; 0 if
+   * never.
+   */
   public Duration silenceLimit() {
     return hasStoredDefault() ? Duration.ZERO : Durations.parse(replaceAfter);
   }
 
-  /** Returns this spec with other settings of TLS. */
   public ClusterSpec withTls(Tls other) {
     return new ClusterSpec(
         version,
@@ -96,7 +104,7 @@ public record ClusterSpec(
   public record Resources(
       @Nullable Map<String, Quantity> requests, @Nullable Map<String, Quantity> limits) {}
 
-  /** The settings of TLS, and of the operator's authority. */
+  /** The settings of TLS, and of the operator's CA. */
   public record Tls(
       boolean enabled,
       boolean allowPlain,
@@ -117,7 +125,6 @@ public record ClusterSpec(
     }
   }
 
-  /** The settings of access control. */
   public record Auth(boolean enabled, boolean allowAnonymous, String existingSecret) {}
 
   /** A user that becomes a {@link RaftKVUser}. */
@@ -129,7 +136,6 @@ public record ClusterSpec(
       String rotation,
       String rotationGrace) {}
 
-  /** The settings of backups. */
   public record Backup(
       String to, String schedule, String existingSecret, String existingClaim, String trigger) {
     /** Returns the folder or bucket; empty if the cluster takes no backups. */

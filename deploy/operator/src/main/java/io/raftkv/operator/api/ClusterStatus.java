@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cluster as the operator last saw it. The file {@code raftkvclusters.yaml} describes each field.
+ * The status of a {@link RaftKVCluster}: the cluster as the operator last observed it. The file
+ * {@code raftkvclusters.yaml} describes each field.
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ClusterStatus(

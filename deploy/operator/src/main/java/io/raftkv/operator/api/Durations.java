@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads durations such as {@code 1h30m}, in the form that the definitions allow. */
+/**
+ * Reads durations such as {@code 1h30m}, in the form that the custom resource definitions allow.
+ */
 public final class Durations {
   private static final Pattern PART = Pattern.compile("([0-9]+)(ms|s|m|h)");
 

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
 
-/** A cluster of RaftKV nodes. */
+/** The custom resource for a cluster of RaftKV nodes. */
 @Group("raftkv.io")
 @Version("v1alpha1")
 public final class RaftKVCluster extends CustomResource<ClusterSpec, ClusterStatus>

@@ -5,7 +5,7 @@ import io.fabric8.kubernetes.client.CustomResource;
 import io.fabric8.kubernetes.model.annotation.Group;
 import io.fabric8.kubernetes.model.annotation.Version;
 
-/** A user of a cluster, with its credentials in a Secret. */
+/** The custom resource for a user of a cluster, with its credentials in a Secret. */
 @Group("raftkv.io")
 @Version("v1alpha1")
 public final class RaftKVUser extends CustomResource<UserSpec, UserStatus> implements Namespaced {

@@ -2,7 +2,10 @@ package io.raftkv.operator.api;
 
 import java.util.List;
 
-/** A user as it should be. The file {@code raftkvusers.yaml} describes each field. */
+/**
+ * The spec of a {@link RaftKVUser}: the user's desired state. The file {@code raftkvusers.yaml}
+ * describes each field.
+ */
 public record UserSpec(
     String cluster,
     String username,

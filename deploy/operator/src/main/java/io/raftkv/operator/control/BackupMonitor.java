@@ -12,7 +12,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Asks for the backup of {@code backup.trigger}, and finds out how backups fare. */
+/**
+ * Requests the backup that {@code backup.trigger} calls for, and polls the leader for the state of
+ * a cluster's backups.
+ */
 final class BackupMonitor {
   private static final String PATH = "/admin/backups";
   private static final Duration QUESTION = Duration.ofSeconds(4);
@@ -25,10 +28,13 @@ final class BackupMonitor {
   private ClusterStatus.@Nullable LastBackup last;
   private @Nullable String failure;
 
-  /** A request for a backup. A restarted operator asks again, so a trigger may get two backups. */
+  /**
+   * A request for a backup. A restarted operator sends the request again, so a trigger may get two
+   * backups.
+   */
   record Attempt(List<Object> purpose, Instant began, CompletableFuture<Reply> answer) {}
 
-  /** The leader's answer about its backups, and the time until which it is used. */
+  /** The leader's response about its backups, and the time until which it is cached. */
   record Result(String circumstances, Instant until, Reply state) {}
 
   BackupMonitor(ReconcileContext scope, ReconcileCache memory) {
@@ -36,7 +42,7 @@ final class BackupMonitor {
     this.memory = memory;
   }
 
-  /** Returns the ledger, with the trigger if its backup has been stored. */
+  /** Returns the operator's state, with the trigger if its backup has been stored. */
   OperatorState look(OperatorState ledger, Observation serving) {
     ClusterStatus before = scope.cluster().getStatus();
     int timeline = ledger.serving() == null ? 0 : ledger.serving().number();
@@ -82,7 +88,7 @@ final class BackupMonitor {
     if (answer != null) {
       memory.backupFailure = answer.error();
     }
-    // Nodes that do not have the present place yet would store the backup in the old one.
+    // Nodes that do not have the current backup target yet would store the backup in the old one.
     boolean hasPlace =
         ledger.proven() == null
             || ledger.proven().spec().backup().place().equals(scope.spec().backup().place());
@@ -96,8 +102,8 @@ final class BackupMonitor {
   }
 
   /**
-   * Returns the leader's last answer, or asks anew. Each question is a line in the node's audit
-   * log.
+   * Returns the leader's cached response, or sends a new request. Each request adds a line in the
+   * node's audit log.
    */
   private Reply state(StoreClient.Endpoint leader, String circumstances) {
     Result known = memory.backupState;

@@ -2,7 +2,7 @@ package io.raftkv.operator.control;
 
 import io.raftkv.operator.plan.Problem;
 
-/** A problem that keeps the operator from looking at a cluster at all. */
+/** Thrown for a problem that keeps the operator from observing a cluster at all. */
 final class Blocked extends RuntimeException {
   private static final long serialVersionUID = 1;
 

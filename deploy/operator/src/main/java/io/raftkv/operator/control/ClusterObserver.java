@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Looks at the pods, claims and servers of a cluster. Changes nothing. */
+/** Observes the pods, volume claims and servers of a cluster. Changes nothing. */
 final class ClusterObserver {
   private static final Duration QUESTION = Duration.ofSeconds(4);
   private static final Pattern SOUND = Pattern.compile("(.+) is sound: .*");
@@ -76,7 +76,7 @@ final class ClusterObserver {
   /**
    * Observes one timeline.
    *
-   * @param asks whether the servers are asked, too; retired ones are not
+   * @param asks whether the servers are queried, too; retired ones are not
    * @param formed whether the nodes have had data
    */
   Observation look(int timeline, int size, boolean asks, boolean formed) {

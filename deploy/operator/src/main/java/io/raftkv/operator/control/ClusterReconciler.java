@@ -29,7 +29,7 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The controller of {@link RaftKVCluster}. Changes of pods and claims wake it, and it asks the
+ * The controller of {@link RaftKVCluster}. Changes of pods and claims wake it, and it polls the
  * nodes at intervals.
  */
 public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
@@ -40,7 +40,6 @@ public final class ClusterReconciler implements Reconciler<RaftKVCluster> {
   private final Cache<String, ReconcileCache> memories =
       Caffeine.newBuilder().expireAfterAccess(Duration.ofMinutes(10)).build();
 
-  /** Creates the controller. */
   public ClusterReconciler(StoreClients clients) {
     this.clients = clients;
   }

@@ -7,7 +7,10 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The conditions of a resource. Each keeps its time of transition until its status changes. */
+/**
+ * Builds the status conditions of a custom resource. Each condition keeps its time of transition
+ * until its status changes.
+ */
 record Conditions(List<Condition> before, long generation, Instant now) {
   private static final int MESSAGE_MAX = 2000;
 

@@ -37,7 +37,7 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
   /** The time in which a new pod normally gets a machine and its volumes. */
   private static final Duration SETTLING = Duration.ofSeconds(10);
 
-  /** The time for which a restarted container is still judged by its last crash. */
+  /** The time for which a restarted container is still diagnosed by its last crash. */
   private static final Duration RELAPSE = Duration.ofSeconds(20);
 
   /** The time after a pod's deadline in which a working machine confirms its end. */
@@ -58,7 +58,10 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
       Pattern.compile(
           "folders away|empty the folder of one|bring the data folder back|/data/\\S+ is (corrupt|damaged)");
 
-  /** The words of a start that lacks its master key. A new volume would not help, but lose data. */
+  /**
+   * The messages of a server that cannot start without its master key. A new volume would not help,
+   * but lose data.
+   */
   private static final Pattern MASTER_KEY =
       Pattern.compile("is encrypted with the master key|encryption cannot be switched on");
 
@@ -291,7 +294,7 @@ record Diagnosis(Function<HasMetadata, @Nullable Event> warnings, Instant now) {
   /**
    * Returns why a running server is not healthy; null if it is.
    *
-   * @param ready the server's answer to {@code GET /ready}
+   * @param ready the server's response to {@code GET /ready}
    * @param member the server's entry in the leader's list of members; null if there is none
    * @param noList why there is no list of members; null if there is one
    */

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The pods and claims of a cluster at one moment, by their names. */
+/** The pods and volume claims of a cluster at one moment, by their names. */
 record Inventory(Map<String, Pod> pods, Map<String, PersistentVolumeClaim> claims) {
   static Inventory read(Kube kube, ObjectNames names) {
     return new Inventory(byName(kube.pods(names.owned())), byName(kube.claims(names.owned())));

@@ -33,8 +33,8 @@ import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operator's access to one namespace. Reads go to the API server, so no decision rests on an
- * old cache.
+ * The operator's client for one Kubernetes namespace. Reads go to the API server, so no decision
+ * rests on an old cache.
  */
 record Kube(KubernetesClient client, String namespace) {
   private static final Logger LOG = LogManager.getLogger(Kube.class);

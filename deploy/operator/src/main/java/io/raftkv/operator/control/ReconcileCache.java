@@ -4,8 +4,9 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The things about one cluster that save work or noise. No decision about nodes depends on them, so
- * they may be lost at any time. One reconciliation at a time uses an instance.
+ * Values that are kept between the reconciliations of one cluster, to avoid repeated work and
+ * events. No decision about nodes depends on them, so they may be lost at any time. One
+ * reconciliation at a time uses an instance.
  */
 final class ReconcileCache {
   /** The state for which Services and policies were last written. */
@@ -16,13 +17,13 @@ final class ReconcileCache {
   /** The time since which all steps have failed; null if the last one succeeded. */
   @Nullable Instant failingSince;
 
-  /** The generation of the spec for which the store has lost its withdrawn users. */
+  /** The generation of the spec for which the withdrawn users have been deleted from the store. */
   long usersCheckedFor = -1;
 
   /** The last event about a step. */
   String told = "";
 
-  /** The backup that was asked for, until its answer has been used. */
+  /** The backup that was requested, until its response has been used. */
   BackupMonitor.@Nullable Attempt backup;
 
   BackupMonitor.@Nullable Result backupState;

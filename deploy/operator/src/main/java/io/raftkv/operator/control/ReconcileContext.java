@@ -11,7 +11,9 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One cluster, with the means to read and change its objects. */
+/**
+ * The context of one reconciliation: the cluster's resource, the Kubernetes client, and the time.
+ */
 record ReconcileContext(RaftKVCluster cluster, Kube kube, Instant now) {
   ClusterSpec spec() {
     return cluster.getSpec();

@@ -29,7 +29,7 @@ import org.apache.logging.log4j.LogManager;
 import org.apache.logging.log4j.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** One reconciliation of a cluster: it observes, takes at most one step, and reports. */
+/** One reconciliation of a cluster: it observes, takes at most one step, and builds the status. */
 final class Reconciliation {
   private static final Logger LOG = LogManager.getLogger(Reconciliation.class);
   private static final Duration AFTER_STEP = Duration.ofMillis(50);
@@ -47,7 +47,7 @@ final class Reconciliation {
   private final BackupMonitor backups;
   private final List<Problem> problems = new ArrayList<>();
 
-  /** The status to write, and the time until the next round. */
+  /** The status to write, and the time until the next reconciliation. */
   record Result(ClusterStatus status, Duration pause) {}
 
   Reconciliation(ReconcileContext scope, ReconcileCache memory, StoreClients clients) {
@@ -198,8 +198,8 @@ final class Reconciliation {
   }
 
   /**
-   * Returns the time until the next round. A cluster that has been stuck for minutes is looked at
-   * less often.
+   * Returns the time until the next reconciliation. A cluster that has been stuck for minutes is
+   * polled less often.
    */
   private Duration pause(ClusterStatus status, Conditions conditions) {
     Condition degraded = Conditions.find(status.conditions(), "Degraded");

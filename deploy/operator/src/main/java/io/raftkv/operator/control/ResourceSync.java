@@ -31,8 +31,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that are safe at any time: Services, policies, the users of the spec, and larger
- * claims.
+ * Applies the changes to a cluster's Kubernetes objects that are safe at any time: Services,
+ * policies, the users of the spec, and larger volume claims.
  */
 final class ResourceSync {
   /**
@@ -57,7 +57,7 @@ final class ResourceSync {
     return problems;
   }
 
-  /** Returns the wait for a change that has begun; null if all have ended. */
+  /** Returns a step that waits for a change that has begun; null if all have ended. */
   @Nullable Step pending() {
     return pending;
   }
@@ -166,8 +166,8 @@ final class ResourceSync {
   }
 
   /**
-   * Deletes the users whose resources went while the store could not be told: it had no access
-   * control, or its own resource was deleted and its data were kept.
+   * Deletes the users whose resources were deleted while the store could not be updated. Either the
+   * store had no access control, or its own resource was deleted and its data were kept.
    */
   void deleteWithdrawnUsers(
       StoreClient.Endpoint node, Set<String> clusterUids, ReconcileCache memory) {

@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The Secrets on which a cluster's pods depend. An instance serves one reconciliation. */
+/**
+ * Creates, renews and reads the Kubernetes Secrets on which a cluster's pods depend. An instance
+ * serves one reconciliation.
+ */
 final class Secrets {
   static final String ADMIN_PASSWORD = "admin_password";
   static final String AUTHORITIES = "ca.crt";
@@ -193,13 +196,16 @@ final class Secrets {
     return clients.of(names, authorities, password);
   }
 
-  /** Returns the authorities that clients of these pods must trust; null without TLS. */
+  /** Returns the CAs that clients of these pods must trust; null without TLS. */
   @Nullable String authorities(Collection<Pod> pods) {
     String authorities = authorities(Stream.of(spec), pods);
     return authorities.isEmpty() ? null : authorities;
   }
 
-  /** A pod may have its certificate from a spec that was changed before all nodes had it. */
+  /**
+   * Returns the CAs of the specs and the pods. A pod may have its certificate from a spec that was
+   * changed before all nodes had it.
+   */
   private String authorities(Stream<ClusterSpec> specs, Collection<Pod> pods) {
     return Stream.concat(
             specs.filter(inUse -> inUse.tls().enabled()).map(names::tlsSecret),

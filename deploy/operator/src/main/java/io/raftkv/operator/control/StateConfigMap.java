@@ -21,7 +21,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ConfigMap with a cluster's ledger. A write fails if somebody else has written since the read.
+ * The ConfigMap that stores a cluster's {@link OperatorState}. A write fails if somebody else has
+ * written since the read.
  */
 final class StateConfigMap {
   private static final String LEDGER = "ledger.json";
@@ -46,8 +47,8 @@ final class StateConfigMap {
   }
 
   /**
-   * Returns the ledger. A ledger that is lost, or left by an earlier cluster of this name, is made
-   * anew from the claims.
+   * Returns the stored state. A state that is lost, or left by an earlier cluster of this name, is
+   * rebuilt from the claims.
    */
   OperatorState read(Inventory inventory) {
     ConfigMap map = stored;

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The status of a cluster, from one reconciliation.
+ * Builds the status of a RaftKVCluster from the results of one reconciliation.
  *
  * @param step the step that was chosen, or the wait for a change that the planner does not make
  * @param others the problems that do not belong to a node
@@ -175,7 +175,10 @@ record StatusBuilder(PlannerInput situation, Step step, boolean serves, List<Pro
     return problems;
   }
 
-  /** Returns the node's problem, with the way to a new volume if only the user can decide that. */
+  /**
+   * Returns the node's problem, with advice on getting a new volume if only the user can decide
+   * that.
+   */
   private String describe(Node node) {
     boolean undecided =
         serves

@@ -22,7 +22,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out a step. An object is deleted only if it is still as it was observed.
+ * Carries out the planner's {@link Step} in Kubernetes or at the cluster's leader. An object is
+ * deleted only if it is still as it was observed.
  *
  * @param checkRevision the revision for a pod that verifies a backup
  */

@@ -12,8 +12,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of all clusters. A client is replaced when the password or the authorities change.
- * Thread-safe.
+ * A cache with a {@link StoreClient} for each cluster. A client is replaced when the password or
+ * the CAs change. Thread-safe.
  */
 public final class StoreClients {
   private final Cache<Key, StoreClient> clients =
@@ -21,7 +21,6 @@ public final class StoreClients {
 
   private record Key(String host, String authorities, String password) {}
 
-  /** Creates the set, without clients. */
   public StoreClients() {}
 
   StoreClient of(ObjectNames names, String authorities, String password) {

@@ -53,7 +53,6 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
 
   private record Outcome(boolean ready, String reason, String message) {}
 
-  /** Creates the controller. */
   public UserReconciler(StoreClients clients) {
     this.clients = clients;
   }
@@ -141,7 +140,10 @@ public final class UserReconciler implements Reconciler<RaftKVUser>, Cleaner<Raf
         "the store accepts the credentials in the Secret " + user.secretName());
   }
 
-  /** Takes rights from a user who keeps its earlier credentials. The next round tries again. */
+  /**
+   * Takes rights from a user who keeps its earlier credentials. The next reconciliation tries
+   * again.
+   */
   private void restrict(ReconcileContext scope, Secrets secrets, RaftKVUser user) {
     if (user.getStatus() != null && user.getStatus().secretName() != null) {
       ensured.invalidate(user.getMetadata().getUid());

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A user's credentials, as its Secret keeps them.
  *
- * @param rotation the value of {@code spec.rotation} for which they were drawn
+ * @param rotation the value of {@code spec.rotation} for which they were generated
  * @param previousKey the API key from before the last rotation; empty once it has ended
  * @param rotatedAt when the last rotation was made
  */
@@ -28,7 +28,7 @@ record UserSecret(
   private static final String ROTATED_AT = "raftkv.io/rotated-at";
   private static final String PREVIOUS_KEY = "previous_api_key";
 
-  /** Returns the credentials in a Secret. Missing ones are drawn. */
+  /** Returns the credentials in a Secret. Missing ones are generated. */
   static UserSecret stored(@Nullable Secret secret) {
     Map<String, String> entries = Kube.entries(secret);
     Map<String, String> notes = secret == null ? Map.of() : secret.getMetadata().getAnnotations();

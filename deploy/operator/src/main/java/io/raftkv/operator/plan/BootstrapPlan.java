@@ -5,8 +5,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that form a new timeline, empty or from a backup. No client reaches its nodes before
- * the last step, so they may be restarted together, or thrown away.
+ * Plans the steps that bootstrap a new Raft cluster (a timeline), empty or from a backup. No client
+ * reaches its nodes before the last step, so they may be restarted together, or thrown away.
  */
 final class BootstrapPlan {
   private final PlannerInput situation;
@@ -77,7 +77,7 @@ final class BootstrapPlan {
         "giving up the unfinished timeline " + next.number() + ", because " + why);
   }
 
-  /** Pins one backup for all nodes. A place may get a newer one while they restore. */
+  /** Pins one backup for all nodes. The backup store may get a newer one while they restore. */
   private Step verify(OperatorState.Timeline next, PlannerInput.@Nullable Check check) {
     String verifying = "verifying the backup in " + situation.spec().restore().from();
     if (check == null) {

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The end of timelines that no longer serve, or never will. */
+/** Plans the steps that delete the pods and volume claims of retired and abandoned timelines. */
 final class CleanupPlan {
   private static final String REASON = "Retiring";
 

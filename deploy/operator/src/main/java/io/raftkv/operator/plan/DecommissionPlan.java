@@ -4,8 +4,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps by which a serving node gives up its data: it stops, leaves the members, and only then
- * loses its claim. As long as it is a member, the departure is called off if the cluster needs it.
+ * Plans the steps by which a serving node gives up its data: it stops, leaves the members, and only
+ * then loses its claim. As long as it is a member, the decommission is called off if the cluster
+ * needs it.
  */
 final class DecommissionPlan {
   private final PlannerInput situation;

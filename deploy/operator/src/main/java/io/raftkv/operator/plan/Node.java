@@ -5,11 +5,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node as it was observed.
+ * One node of a RaftKV cluster, as the operator observed it.
  *
  * @param ordinal the node's number within its timeline, from 0
  * @param pod the node's pod; null if it has none
- * @param member whether the leader lists the node; false if no leader answered
+ * @param member whether the leader lists the node; false if no leader responded
  * @param problem why the node is not healthy; null if it serves, votes and has caught up
  */
 public record Node(
@@ -40,7 +40,7 @@ public record Node(
     ENDED
   }
 
-  /** A wish for a healthy pod, by an annotation or by its volume. */
+  /** An action that an annotation or the volume requests for a healthy pod. */
   public enum RequestedAction {
     NONE,
     RESTART,
@@ -50,7 +50,7 @@ public record Node(
   /**
    * A node's pod.
    *
-   * @param answers whether the server answers over HTTP, even if it is not ready
+   * @param answers whether the server responds over HTTP, even if it is not ready
    * @param since when the node became healthy, or ceased to be so; for a stuck pod, when it should
    *     have stopped
    */

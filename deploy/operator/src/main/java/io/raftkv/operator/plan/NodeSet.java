@@ -26,7 +26,6 @@ public record NodeSet(
   public static final NodeSet EMPTY =
       new NodeSet(List.of(), null, List.of(), List.of(), false, false);
 
-  /** Returns the nodes that pass the test. */
   public List<Node> where(Predicate<Node> test) {
     return nodes.stream().filter(test).toList();
   }

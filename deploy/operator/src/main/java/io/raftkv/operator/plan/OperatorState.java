@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The decisions that must outlive the operator's process. Everything else is observed anew.
+ * The operator's decisions about one cluster that must outlive its process, stored as JSON in a
+ * ConfigMap. Everything else is observed anew.
  *
  * @param serving the timeline that the Service selects; null before the first one is formed
  * @param next the timeline that is being formed; null if there is none
@@ -23,7 +24,7 @@ public record OperatorState(
     @Nullable Decommission departure,
     @Nullable Proven proven,
     String backupTrigger) {
-  /** The ledger of a new cluster. */
+  /** The state of a new cluster. */
   public static final OperatorState EMPTY =
       new OperatorState(null, null, List.of(), null, null, "");
 
@@ -31,7 +32,7 @@ public record OperatorState(
    * One Raft cluster with its own history. A restore begins the next timeline.
    *
    * @param size the number of nodes, whose ordinals begin with 0
-   * @param request the restore that was asked for; empty if the timeline began without data
+   * @param request the restore that was requested; empty if the timeline began without data
    * @param backup the one backup that all nodes restore; empty until it is verified
    */
   public record Timeline(int number, int size, String request, String backup, Stage stage) {
@@ -61,7 +62,7 @@ public record OperatorState(
   /** A node that gives up its data. */
   public record Decommission(int ordinal, Cause cause) {}
 
-  /** The cause of a departure. */
+  /** The cause of a decommission. */
   public enum Cause {
     /** The cluster shrinks, and the node does not come back. */
     SURPLUS,
@@ -72,7 +73,8 @@ public record OperatorState(
   }
 
   /**
-   * A spec, and the shape of its pods. A field that is new in the spec is null in older ledgers.
+   * A spec, and the fingerprint of its pods. A field that is new in the spec is null in a state
+   * that an older operator stored.
    */
   public record Proven(PodFingerprint shape, ClusterSpec spec) {}
 
@@ -102,7 +104,7 @@ public record OperatorState(
     return new OperatorState(serving, next, retired, departure, working, backupTrigger);
   }
 
-  /** Returns the ledger after the backup for this trigger was taken. */
+  /** Returns the state after the backup for this trigger was taken. */
   public OperatorState withBackupTrigger(String trigger) {
     return new OperatorState(serving, next, retired, departure, proven, trigger);
   }

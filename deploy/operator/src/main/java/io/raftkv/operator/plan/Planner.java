@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses the next step from a situation. The planner has no memory, so a restart of the operator
- * at any moment changes nothing.
+ * Chooses the operator's next step for a cluster from a {@link PlannerInput}. The planner has no
+ * memory, so a restart of the operator at any moment changes nothing.
  */
 public final class Planner {
   private Planner() {}

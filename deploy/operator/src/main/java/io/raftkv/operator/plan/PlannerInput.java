@@ -6,10 +6,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the planner knows.
+ * Everything that the {@link Planner} knows about a cluster: its spec, the stored state, and the
+ * observed nodes.
  *
  * @param spec the user's spec, or {@linkplain TlsSwitch a stage} on the way to it
- * @param shape the shape of the pods that the spec asks for
+ * @param shape the fingerprint of the pods that the spec asks for
  * @param obstacle why no pod can be made from the spec; null if nothing prevents it
  * @param timelines the nodes of each timeline, by its number
  * @param check the pod that verifies a backup; null if there is none
@@ -31,7 +32,6 @@ public record PlannerInput(
   public record Check(
       boolean current, boolean stopping, @Nullable String backup, @Nullable Problem problem) {}
 
-  /** Returns the nodes of a timeline. */
   public NodeSet nodes(int timeline) {
     return timelines.getOrDefault(timeline, NodeSet.EMPTY);
   }

@@ -3,7 +3,7 @@ package io.raftkv.operator.plan;
 import io.raftkv.operator.api.ClusterSpec;
 
 /**
- * The fingerprint of everything that only a new pod can change.
+ * The fingerprint of a node's settings that can change only by replacing its pod.
  *
  * @param revision a hash of the pod's template
  * @param mode the settings that decide who can call the node: TLS and access control
@@ -18,7 +18,7 @@ public record PodFingerprint(String revision, String mode) {
     return Transport.of(spec).word + (spec.auth().enabled() ? auth : "");
   }
 
-  /** Returns the shape of the same pod with the setting that resets the admin's password. */
+  /** Returns the fingerprint of the same pod with the setting that resets the admin's password. */
   public PodFingerprint resettingAdmin() {
     return new PodFingerprint(revision + "-reset", mode);
   }

@@ -1,7 +1,7 @@
 package io.raftkv.operator.plan;
 
 /**
- * The reason why something does not work, or does not work yet.
+ * The reason why a node or another part of a cluster does not work, or does not work yet.
  *
  * @param message a sentence for people that names the cause
  */
@@ -62,12 +62,10 @@ public record Problem(Kind kind, String message) {
       return reason;
     }
 
-    /** Returns the effect on a node. */
     public Effect effect() {
       return effect;
     }
 
-    /** Returns a problem of this kind. */
     public Problem because(String message) {
       return new Problem(this, message);
     }

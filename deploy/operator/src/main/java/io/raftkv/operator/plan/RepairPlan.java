@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps that bring back serving nodes that are down. None of them stops a healthy node, except
- * to finish a departure.
+ * Plans the steps that bring back serving nodes that are down. None of them stops a healthy node,
+ * except to finish a decommission.
  */
 final class RepairPlan {
   private static final String REASON = "Repairing";
@@ -75,7 +75,10 @@ final class RepairPlan {
         : new DecommissionPlan(situation, serving, departure).step();
   }
 
-  /** Only an earlier operator made pods to which a node with the proven spec cannot connect. */
+  /**
+   * Returns whether a node with the proven spec cannot connect to this node. Only an earlier
+   * operator made such pods.
+   */
   private boolean shutsOutProven(Node node) {
     Node.Pod pod = node.pod();
     return pod != null && !Transport.of(pod.shape().mode()).connectsTo(Transport.of(proven.mode()));
@@ -211,7 +214,10 @@ final class RepairPlan {
         : node.isIn(Node.Phase.STUCK) && isSilentForTooLong(node, problem);
   }
 
-  /** A version or setting that has worked nowhere may take sound data for damaged ones. */
+  /**
+   * Returns whether the node's spec is known to work. A version or setting that has worked nowhere
+   * may take sound data for damaged ones.
+   */
   private boolean runsWorkingSpec(Node node) {
     Node.Pod pod = node.pod();
     return pod != null
@@ -219,7 +225,7 @@ final class RepairPlan {
             || nodes.first(other -> other.healthy() && other.runs(pod.shape())) != null);
   }
 
-  /** Returns whether the node has not answered for the time that the user has set. */
+  /** Returns whether the node has not responded for the time that the user has set. */
   private boolean isSilentForTooLong(Node node, Problem problem) {
     Duration wait = situation.spec().silenceLimit();
     // The wait begins anew after an outage of the whole cluster, since machines return at different

@@ -5,7 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The steps that change a healthy cluster: one node at a time, and the leader last. */
+/**
+ * Plans the steps that update or scale a healthy cluster: one node at a time, and the leader last.
+ */
 final class RolloutPlan {
   private final PlannerInput situation;
   private final OperatorState ledger;

@@ -3,7 +3,7 @@ package io.raftkv.operator.plan;
 import java.util.List;
 
 /**
- * The one thing to do next.
+ * The one action that the {@link Planner} chooses for a reconciliation, with its reason.
  *
  * @param reason a word for the condition Progressing and for events
  * @param message a sentence for people
@@ -20,16 +20,15 @@ public record Step(Action action, String reason, String message) {
   /** The action while nothing can be done. */
   public record Wait() implements Action {}
 
-  /** Writes the ledger. */
+  /** Writes the operator's state. */
   public record Save(OperatorState ledger) implements Action {}
 
   /**
-   * Gives the new timeline the users' present credentials, and then writes the ledger that lets it
-   * serve.
+   * Gives the new timeline the users' present credentials, and then writes the operator's state
+   * that lets the timeline serve.
    */
   public record Promote(int timeline, OperatorState ledger) implements Action {}
 
-  /** Creates a node's claim. */
   public record CreateClaim(int timeline, int ordinal) implements Action {}
 
   /** Creates a node's pod, from the proven spec or from the present one. */

@@ -2,7 +2,10 @@ package io.raftkv.operator.plan;
 
 import io.raftkv.operator.api.ClusterSpec;
 
-/** The connections that a node accepts. Nodes of {@link #PLAIN} and {@link #TLS} cannot connect. */
+/**
+ * The connections that a node accepts: plain, TLS, or both. Nodes of {@link #PLAIN} and {@link
+ * #TLS} cannot connect.
+ */
 public enum Transport {
   PLAIN("http"),
   BOTH("https+plain"),

@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/** Short hashes, which tell whether a text has changed. */
+/** Short hashes, with which the operator detects that a text has changed. */
 public final class Digests {
   private Digests() {}
 

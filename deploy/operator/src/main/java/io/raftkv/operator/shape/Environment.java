@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The environment variables that configure the server and its tools. */
+/** The environment variables that configure the server and its tools in a cluster's pods. */
 public final class Environment {
   static final String TLS_FOLDER = "/etc/raftkv/tls";
   static final String ENCRYPTION_FOLDER = "/etc/raftkv/encryption";

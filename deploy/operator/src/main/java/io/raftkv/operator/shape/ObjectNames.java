@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The names and labels of a cluster's objects. */
+/** The names and labels of a cluster's Kubernetes objects. */
 public record ObjectNames(String namespace, String cluster) {
   /** The label with the name of the cluster. */
   public static final String INSTANCE = "app.kubernetes.io/instance";
@@ -56,7 +56,6 @@ public record ObjectNames(String namespace, String cluster) {
 
   static final int RAFT_PORT = 7000;
 
-  /** Returns the names that belong to a cluster. */
   public static ObjectNames of(RaftKVCluster cluster) {
     return new ObjectNames(cluster.getMetadata().getNamespace(), cluster.getMetadata().getName());
   }
@@ -66,7 +65,6 @@ public record ObjectNames(String namespace, String cluster) {
     return cluster + (timeline == 1 ? "" : "-t" + timeline) + "-" + ordinal;
   }
 
-  /** Returns the name of a node's claim. */
   public static String claim(String node) {
     return "data-" + node;
   }
@@ -76,7 +74,7 @@ public record ObjectNames(String namespace, String cluster) {
     return cluster + "-restore-check";
   }
 
-  /** Returns the name of the ConfigMap with the ledger. */
+  /** Returns the name of the ConfigMap with the operator's state. */
   public String ledger() {
     return cluster + "-state";
   }
@@ -93,7 +91,7 @@ public record ObjectNames(String namespace, String cluster) {
     return spec.tls().existingSecret().isEmpty() ? cluster + "-tls" : spec.tls().existingSecret();
   }
 
-  /** Returns the name of the Secret with the keys of the operator's authorities. */
+  /** Returns the name of the Secret with the keys of the operator's CAs. */
   public String authoritySecret() {
     return cluster + "-ca";
   }

@@ -39,7 +39,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pods of a cluster for one spec. The file {@code pod.yaml} has the parts that never change.
+ * Builds the pods of a cluster for one spec. The file {@code pod.yaml} has the parts that never
+ * change.
  */
 public record Pods(ObjectNames names, ClusterSpec spec) {
   /** The name of the container that runs {@code raftkv restore}. */
@@ -58,7 +59,7 @@ public record Pods(ObjectNames names, ClusterSpec spec) {
   }
 
   /**
-   * Returns the shape of the nodes' pods.
+   * Returns the fingerprint of the nodes' pods.
    *
    * @param secrets a text that changes with the Secrets that a server reads only at its start
    */

@@ -25,7 +25,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** The objects of a cluster other than its pods. */
+/**
+ * Builds a cluster's Kubernetes objects other than its pods: Services, policies, volume claims and
+ * users.
+ */
 public record SupportingResources(ObjectNames names, ClusterSpec spec) {
   private static final Map<String, Integer> CLIENT_PORTS =
       Map.of("http", ObjectNames.HTTP_PORT, "grpc", 9090, "etcd", 2379);
@@ -125,7 +128,6 @@ public record SupportingResources(ObjectNames names, ClusterSpec spec) {
     return new NetworkPolicyPort(null, new IntOrString(number), "TCP");
   }
 
-  /** Returns the claim of a node. */
   public PersistentVolumeClaim claim(int timeline, int ordinal) {
     String storageClass = spec.storage().storageClass();
     return new PersistentVolumeClaimBuilder()
@@ -141,7 +143,6 @@ public record SupportingResources(ObjectNames names, ClusterSpec spec) {
         .build();
   }
 
-  /** Returns the resource for a user of the spec. */
   public RaftKVUser user(ClusterSpec.User listed) {
     RaftKVUser user = new RaftKVUser();
     user.setMetadata(names.metadata(names.cluster() + "-" + listed.name()));

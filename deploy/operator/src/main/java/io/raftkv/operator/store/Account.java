@@ -3,7 +3,7 @@ package io.raftkv.operator.store;
 import java.util.List;
 
 /**
- * A user as the store should have it.
+ * The desired state of a user in the RaftKV store.
  *
  * @param scopes the prefixes that the user reaches; empty for all keys
  * @param apiKeys the texts of the API keys that must be valid

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The users of a store that the operator manages. Each method may be repeated, blocks, and throws
- * {@link StoreException} if the node refuses.
+ * Manages the operator's users in a RaftKV store, through one node's HTTP API. Each method may be
+ * repeated, blocks, and throws {@link StoreException} if the node refuses.
  *
  * @param owner a mark of the cluster in the names of its API keys
  */
@@ -176,7 +176,7 @@ public record Accounts(StoreClient.Endpoint node, String owner) {
    * Deletes the users that the operator once made for this cluster, except the given ones. A backup
    * brings them back, and a store without access control cannot delete them.
    *
-   * @param wanted returns the names to keep. It is called after the store was asked, so that it
+   * @param wanted returns the names to keep. It is called after the store was queried, so that it
    *     includes a user who is created meanwhile
    */
   public void deleteAllBut(Supplier<Set<String>> wanted) {

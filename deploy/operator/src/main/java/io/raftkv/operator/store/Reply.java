@@ -5,12 +5,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A node's answer.
+ * A node's response to an HTTP request of the operator.
  *
- * @param status the HTTP status; 0 if the node did not answer
+ * @param status the HTTP status; 0 if the node did not respond
  */
 public record Reply(int status, JsonNode body) {
-  /** Returns whether the request succeeded. */
   public boolean ok() {
     return status / 100 == 2;
   }

@@ -26,7 +26,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** The connections to the nodes of one cluster, with the admin's tokens. Thread-safe. */
+/**
+ * The operator's HTTP client for the nodes of one cluster, which logs in as the admin. Thread-safe.
+ */
 public final class StoreClient {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PROBE = Duration.ofSeconds(2);
@@ -94,14 +96,14 @@ public final class StoreClient {
    * Returns the API of one node.
    *
    * @param identity a text that no other process at this address has, such as the pod's uid
-   * @param hasUsers whether to log in unasked. A node may also serve anonymous callers, and the
-   *     operator must not be counted as one
+   * @param hasUsers whether to log in before the first request. A node may also serve anonymous
+   *     callers, and the operator must not be counted as one
    */
   public Endpoint at(URI base, String identity, boolean hasUsers) {
     return new Endpoint(base, identity, hasUsers);
   }
 
-  /** The API of one node. A node that does not answer gives a reply with the status 0. */
+  /** The API of one node. A node that does not respond gives a reply with the status 0. */
   public final class Endpoint {
     private final URI base;
     private final String identity;
@@ -118,12 +120,12 @@ public final class StoreClient {
       return send("GET", "/ready", null, null, PROBE);
     }
 
-    /** Sends a request as the admin, and waits for the answer. */
+    /** Sends a request as the admin, and waits for the response. */
     public Reply call(String method, String path, @Nullable Map<String, ?> body) {
       return call(method, path, body, CALL).join();
     }
 
-    /** Sends a request as the admin. Logs in first if the node demands it. Does not block. */
+    /** Sends a request as the admin. Logs in first if the node requires it. Does not block. */
     public CompletableFuture<Reply> call(
         String method, String path, @Nullable Map<String, ?> body, Duration timeout) {
       Reply refusal = refusals.getIfPresent(identity);

@@ -1,15 +1,18 @@
 package io.raftkv.operator.store;
 
-/** A request that a node refused or did not answer. The message is for people. */
+/**
+ * Thrown if a node refused a request of the operator, or did not respond. The message is for
+ * people.
+ */
 public final class StoreException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   private final int status;
 
   /**
-   * Creates the fault.
+   * Creates the exception.
    *
-   * @param status the HTTP status; 0 if no node answered
+   * @param status the HTTP status; 0 if no node responded
    */
   public StoreException(int status, String message) {
     super(message);
@@ -21,7 +24,7 @@ public final class StoreException extends RuntimeException {
     return status == 0 || status == 429 || status == 503;
   }
 
-  /** Returns whether the store has judged the request itself, and will refuse it again. */
+  /** Returns whether the store has rejected the request itself, and will refuse it again. */
   boolean refusesContent() {
     return status == 400 || status == 409 || status == 413;
   }

@@ -53,7 +53,7 @@ record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
         : new CertifiedKeyPair(chain.getFirst(), secret);
   }
 
-  /** Returns a new authority. Its name is unique, since clients look up an issuer by its name. */
+  /** Returns a new CA. Its name is unique, since clients look up an issuer by its name. */
   static CertifiedKeyPair authority(Instant now, Instant end) {
     try {
       KeyPair pair = pair();
@@ -69,7 +69,7 @@ record CertifiedKeyPair(X509Certificate certificate, PrivateKey key) {
     }
   }
 
-  /** Returns a new certificate from this authority, with which a node both serves and calls. */
+  /** Returns a new certificate from this CA, with which a node both serves and calls. */
   CertifiedKeyPair issue(List<String> hosts, Instant now, Instant end) {
     try {
       KeyPair pair = pair();

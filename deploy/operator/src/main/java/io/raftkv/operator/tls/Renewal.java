@@ -16,11 +16,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides from the contents of the Secrets what they should hold now.
+ * Renews the operator's CA and the nodes' certificate: computes from the contents of their Secrets
+ * what these should hold now.
  *
- * <p>A new authority is trusted when two thirds of the old one's life are over. It signs only after
- * half of the remaining time, so that nodes and clients have learned of it. The old authority stays
- * trusted until it expires.
+ * <p>A new CA is trusted when two thirds of the old one's life are over. It signs only after half
+ * of the remaining time, so that nodes and clients have learned of it. The old CA stays trusted
+ * until it expires.
  *
  * @param hosts the names and addresses for the nodes' certificate
  */
@@ -39,7 +40,7 @@ public record Renewal(
         Durations.parse(tls.authorityValidity()));
   }
 
-  /** Returns the longest time between two looks with which each renewal is still early enough. */
+  /** Returns the longest time between two checks with which each renewal is still early enough. */
   public Duration period() {
     return Stream.of(renewBefore.dividedBy(5), authorityValidity.dividedBy(30))
         .min(Comparator.naturalOrder())
@@ -47,8 +48,7 @@ public record Renewal(
   }
 
   /**
-   * Returns the contents of the authorities' Secret: without expired ones, and with a new one if it
-   * is due.
+   * Returns the contents of the CAs' Secret: without expired ones, and with a new one if it is due.
    */
   public Map<String, String> authorities(Map<String, String> stored, Instant now) {
     List<CertifiedKeyPair> valid = new ArrayList<>(valid(stored, now));
@@ -73,7 +73,7 @@ public record Renewal(
   public Map<String, String> nodes(
       Map<String, String> stored, Map<String, String> authorities, Instant now) {
     List<CertifiedKeyPair> valid = valid(authorities, now);
-    // An authority whose key was lost stays trusted, so that the nodes keep talking to each other.
+    // A CA whose key was lost stays trusted, so that the nodes keep talking to each other.
     List<X509Certificate> trusted =
         Stream.concat(
                 Pem.certificates(stored.get("ca.crt")).stream(),
@@ -124,7 +124,7 @@ public record Renewal(
     return from.plus(Duration.between(from, to).multipliedBy(numerator).dividedBy(denominator));
   }
 
-  /** Returns the authorities that have not expired, oldest first. */
+  /** Returns the CAs that have not expired, oldest first. */
   private static List<CertifiedKeyPair> valid(Map<String, String> stored, Instant now) {
     return stored.keySet().stream()
         .filter(name -> name.endsWith(CERTIFICATE))

@@ -119,7 +119,7 @@ final class DiagnosisTest {
         "503|no_leader|{}|NodeNotReady",
         "0|none|{}|NodeUnreachable"
       })
-  void judgesAServerByItsAnswerAndByTheLeader(
+  void diagnosesAServerByItsResponseAndByTheLeader(
       int status, String code, String member, String expected) {
     Reply ready = new Reply(status, new ObjectMapper().valueToTree(Map.of("code", code)));
     String found =

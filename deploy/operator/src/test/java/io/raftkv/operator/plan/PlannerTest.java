@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The order of steps for each task, in the model {@link World}. Node 0 leads at the start. */
+/**
+ * Tests the planner's order of steps for each task, in the model {@link World}. Node 0 leads at the
+ * start.
+ */
 final class PlannerTest {
   private static World formed(int replicas) {
     World world = new World(1, "replicas: " + replicas);
@@ -32,7 +35,7 @@ final class PlannerTest {
     assertEquals(expected, String.join(", ", actions(world)));
   }
 
-  /** Returns the steps that changed something other than the ledger, as text. */
+  /** Returns the steps that changed something other than the operator's state, as text. */
   private static List<String> actions(World world) {
     return world.taken.stream()
         .map(Step::action)
@@ -211,7 +214,7 @@ final class PlannerTest {
     world.server("t1-2").hindrance = Problem.Kind.DAMAGED;
     world.edit("{version: bad, replaceAfter: 1m}");
     assertActions(world, "");
-    // A ledger that was made anew from the claims has no proven spec.
+    // A state that was rebuilt from the claims has no proven spec.
     world.ledger = new OperatorState(world.ledger.serving(), null, List.of(), null, null, "");
     world.edit("{version: bad, replaceAfter: 1m}");
     assertActions(world, "");
@@ -372,7 +375,7 @@ final class PlannerTest {
   }
 
   @Test
-  void theLedgerSurvivesAsJson() {
+  void theStateSurvivesAsJson() {
     World world = formed(3);
     world.edit("{restore: {from: /a}, config: {cache.enabled: false}, tolerations: [{key: a}]}");
     assertEquals(

@@ -48,7 +48,7 @@ final class PodsTest {
   }
 
   @Test
-  void onlyAFounderCanCreateACluster() {
+  void onlyAnInitialMemberCanCreateACluster() {
     Pod member = pods("").member(RESTORED, 1, new PodFingerprint("a", "http"));
     assertEquals("store-t2-1", member.getMetadata().getName());
     assertEquals(

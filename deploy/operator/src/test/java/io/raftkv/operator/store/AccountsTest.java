@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The changes of one user, against a stand-in that has the store's rules for users. */
+/** Tests the changes of one user, against a stand-in that has the store's rules for users. */
 final class AccountsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String TOO_LONG = "too-long/";

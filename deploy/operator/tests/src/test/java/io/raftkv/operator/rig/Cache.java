@@ -8,7 +8,10 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.cache.Store;
 
-/** The objects that the stand-ins watch. They stay readable while the API server is away. */
+/**
+ * The Kubernetes objects that the rig's stand-ins watch. They stay readable while the API server is
+ * away.
+ */
 record Cache(
     Store<Pod> pods,
     Store<Service> services,

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-/** The faults that a test can cause. */
+/** The faults that a test can inject into the rig's pods and API server. */
 public final class Faults {
   private static final int DAMAGE_OFFSET = 20;
   private static final int DAMAGE_BYTES = 16;

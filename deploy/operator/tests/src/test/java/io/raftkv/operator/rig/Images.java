@@ -7,8 +7,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry. An image is a built distribution with the settings of its Dockerfile in
- * deploy/docker. All tags of an image have the same contents, and so report the same version.
+ * The stand-in for an image registry. An image is a built distribution with the settings of its
+ * Dockerfile in deploy/docker. All tags of an image have the same contents, and so report the same
+ * version.
  */
 final class Images {
   static final Path SERVER = Path.of(System.getProperty("raftkv.server.dist"));

@@ -12,7 +12,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The log of the stand-ins and of the test's steps, in the order of time. Thread-safe. */
+/** The log of the rig's stand-ins and of the test's steps, in the order of time. Thread-safe. */
 final class Journal {
   private final Path file;
   private final Map<String, String> latest = new HashMap<>();

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * The one machine of the cluster, with everything that its pods share.
+ * The one machine of the rig's Kubernetes cluster, with everything that its pods share.
  *
  * @param pods the folder for the files of all pods
  * @param logs the folder for the logs of all containers

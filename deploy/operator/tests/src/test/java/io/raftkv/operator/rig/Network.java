@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The cluster's network: a bridge, and a network namespace for each host. No namespace has a route
- * to anything else. Thread-safe.
+ * The network of the rig's Kubernetes cluster: a bridge, and a network namespace for each host. No
+ * namespace has a route to anything else. Thread-safe.
  *
  * <pre>
  *   this process -- bridge 198.19.x.1 --+-- .2, the control plane, and .128/25, the Services

@@ -20,7 +20,7 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** The probes that the kubelet sends over the network. */
+/** The probes that the rig's kubelet sends to pods over the network. */
 final class Probes {
   private static final SSLSocketFactory TLS = trustEverybody();
 

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The surroundings of one run of a container: its root folder, mounts, user and variables. The root
+ * The environment of one run of a container: its root folder, mounts, user and variables. The root
  * has the system's programs read-only, the image's distribution and the pod's volumes. The mounts
  * exist only in the container's own mount namespace.
  */

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The chart alone, without the operator. */
+/** Tests a cluster that the Helm chart installs without the operator. */
 final class ChartIT {
   @RegisterExtension static final Rig RIG = new Rig();
 

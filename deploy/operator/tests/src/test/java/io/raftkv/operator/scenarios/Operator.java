@@ -6,7 +6,10 @@ import io.raftkv.operator.rig.Rig;
 import java.io.IOException;
 import java.util.Map;
 
-/** The operator, as the chart installs it: a pod with the chart's arguments and rights. */
+/**
+ * The operator, as the Helm chart installs it in the rig: a pod with the chart's arguments and
+ * rights.
+ */
 record Operator(Rig rig) {
   private static final String NAMESPACE = "operators";
 

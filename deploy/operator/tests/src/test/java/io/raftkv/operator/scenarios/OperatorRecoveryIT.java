@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Scenarios in which data, users or objects get lost. */
+/** Operator scenarios in which data, users or objects get lost. */
 final class OperatorRecoveryIT extends Scenarios {
 
   private static final String AGE_PUBLIC =

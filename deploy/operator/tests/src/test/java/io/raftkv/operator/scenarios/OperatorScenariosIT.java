@@ -19,7 +19,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Scenarios in which the spec, the keys or the machines change. */
+/** Operator scenarios in which the spec, the keys or the machines change. */
 final class OperatorScenariosIT extends Scenarios {
 
   @Test

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Gives each test a cluster in a namespace of its own. One operator watches all namespaces. */
+/**
+ * The base class of the operator's scenarios, which gives each test a cluster in a namespace of its
+ * own. One operator watches all namespaces.
+ */
 abstract class Scenarios {
   @RegisterExtension static final Rig RIG = new Rig();
 

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A client that writes new keys all the time, one after the other. It retries as docs/http-api.md
- * says: with the same idempotency key, after a lost answer or a 503. A request has failed if it
+ * says: with the same idempotency key, after a lost response or a 503. A request has failed if it
  * gets any other error, or no success within {@link #DEADLINE}. Thread-safe.
  */
 final class SteadyClient implements AutoCloseable {

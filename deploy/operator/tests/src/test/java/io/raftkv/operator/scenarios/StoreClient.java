@@ -131,7 +131,7 @@ final class StoreClient implements AutoCloseable {
         });
   }
 
-  /** Returns the JSON of a successful answer. */
+  /** Returns the JSON of a successful response. */
   JsonNode json(String method, String path, String body) throws IOException {
     HttpResponse<String> response = answer(method, path, body);
     if (response.statusCode() >= 300) {
